@@ -81,9 +81,8 @@ class MemoryFolder::OpenFile final : public File {
   Result<std::string> read(std::uint64_t offset, std::uint64_t size) override {
     if (!spendOperation()) return folder_.failure(name_, noPower);
     if (isDue(folder_.readsUntilFailure_)) {
-      std::unexpected<Error> failure = folder_.failure(name_, "the read has failed");
+      std::unexpected<Error> failure = folder_.failedRead(name_, "the read has failed");
       failure.error().code = Error::Code::Unreadable;
-      folder_.failedReads_.insert(failure.error().message);
       return failure;
     }
     return offset < inode_->cached.size() ? inode_->cached.substr(offset, size) : std::string();
@@ -126,6 +125,7 @@ MemoryFolder::MemoryFolder(Random random, std::string path)
 
 Result<std::vector<std::string>> MemoryFolder::list() {
   if (!spendOperation()) return failure("", noPower);
+  if (isDue(lookupsUntilFailure_)) return failedRead("", "the listing has failed");
   std::vector<std::string> names;
   names.reserve(names_.size());
   for (const auto& [name, inode] : names_) names.push_back(name);
@@ -134,6 +134,7 @@ Result<std::vector<std::string>> MemoryFolder::list() {
 
 Result<std::unique_ptr<File>> MemoryFolder::openToRead(const std::string& name) {
   if (!spendOperation()) return failure(name, noPower);
+  if (isDue(lookupsUntilFailure_)) return failedRead(name, "the open has failed");
   if (!names_.contains(name)) return failure(name, noSuchFile);
   return std::make_unique<OpenFile>(*this, name, names_.at(name));
 }
@@ -145,6 +146,7 @@ Result<std::unique_ptr<File>> MemoryFolder::openUncached(const std::string& name
 
 Result<std::unique_ptr<File>> MemoryFolder::create(const std::string& name) {
   if (!spendOperation()) return failure(name, noPower);
+  if (isDue(nameChangesUntilFailure_)) return failedWrite(name, "the creation has failed");
   change({"", name, std::make_shared<Inode>()});
   return std::make_unique<OpenFile>(*this, name, names_.at(name));
 }
@@ -152,13 +154,15 @@ Result<std::unique_ptr<File>> MemoryFolder::create(const std::string& name) {
 Result<> MemoryFolder::rename(const std::string& from, const std::string& to) {
   if (!spendOperation()) return failure(from, noPower);
   if (!names_.contains(from)) return failure(from, noSuchFile);
+  if (isDue(nameChangesUntilFailure_)) return failedWrite(from, "the renaming has failed");
   change({from, to, names_.at(from)});
   return {};
 }
 
 Result<> MemoryFolder::remove(const std::string& name) {
   if (!spendOperation()) return failure(name, noPower);
-  if (name == keptFile_) return failedWrite(name, "the removal has failed");
+  if (name == keptFile_ || isDue(nameChangesUntilFailure_))
+    return failedWrite(name, "the removal has failed");
   if (names_.contains(name)) change({name, "", nullptr});
   return {};
 }
@@ -210,6 +214,10 @@ std::map<std::string, std::string> MemoryFolder::files() const {
   std::map<std::string, std::string> files;
   for (const auto& [name, inode] : names_) files[name] = inode->cached;
   return files;
+}
+
+void MemoryFolder::putUnsynced(const std::string& name, const std::string& bytes) {
+  change({"", name, std::make_shared<Inode>(Inode{.cached = bytes, .unsynced = {{0, bytes}}})});
 }
 
 void MemoryFolder::put(const std::string& name, std::string bytes) {
@@ -282,6 +290,12 @@ std::unexpected<Error> MemoryFolder::failedWrite(const std::string& name,
                                                  const std::string& cause) {
   std::unexpected<Error> failed = failure(name, cause);
   failedWrites_.insert(failed.error().message);
+  return failed;
+}
+
+std::unexpected<Error> MemoryFolder::failedRead(const std::string& name, const std::string& cause) {
+  std::unexpected<Error> failed = failure(name, cause);
+  failedReads_.insert(failed.error().message);
   return failed;
 }
 

@@ -47,6 +47,10 @@ class MemoryFolder final : public Folder {
   void failNextSync(std::uint64_t skipped = 0) { syncsUntilFailure_ = skipped; }
   // The read after the next `skipped` fails, as with EIO.
   void failNextRead(std::uint64_t skipped = 0) { readsUntilFailure_ = skipped; }
+  // The same for an open or a listing, which count as reads.
+  void failNextLookup(std::uint64_t skipped = 0) { lookupsUntilFailure_ = skipped; }
+  // The same for a creation, a renaming or a removal, which then has no effect.
+  void failNextNameChange(std::uint64_t skipped = 0) { nameChangesUntilFailure_ = skipped; }
   // The removal of that file fails, until another name is given.
   void keepFile(std::string name) { keptFile_ = std::move(name); }
   // From now on, only the cache can read that file: openUncached() fails.
@@ -54,6 +58,7 @@ class MemoryFolder final : public Folder {
   // Takes back the failures that have not yet happened.
   void cancelFailures() {
     writesUntilFailure_ = readsUntilFailure_ = syncsUntilFailure_ = std::nullopt;
+    lookupsUntilFailure_ = nameChangesUntilFailure_ = std::nullopt;
   }
   // The messages of the failures that have happened. Syncs and removals count as writes.
   const std::set<std::string>& failedWrites() const { return failedWrites_; }
@@ -77,6 +82,8 @@ class MemoryFolder final : public Folder {
 
   // Each name with its bytes, as they read now. This and the rest are no operations.
   std::map<std::string, std::string> files() const;
+  // As cp does.
+  void putUnsynced(const std::string& name, const std::string& bytes);
   // These change the disk behind the program's back, durably.
   void put(const std::string& name, std::string bytes);
   void erase(const std::string& name);
@@ -115,6 +122,7 @@ class MemoryFolder final : public Folder {
   bool spendOperation();
   std::unexpected<Error> failure(const std::string& name, const std::string& cause) const;
   std::unexpected<Error> failedWrite(const std::string& name, const std::string& cause);
+  std::unexpected<Error> failedRead(const std::string& name, const std::string& cause);
   void change(NameChange change);
   void forgetChangesOf(const std::string& name);
   void tearUnsynced(Inode& inode);
@@ -136,6 +144,8 @@ class MemoryFolder final : public Folder {
   std::optional<std::uint64_t> writesUntilFailure_;
   std::optional<std::uint64_t> syncsUntilFailure_;
   std::optional<std::uint64_t> readsUntilFailure_;
+  std::optional<std::uint64_t> lookupsUntilFailure_;
+  std::optional<std::uint64_t> nameChangesUntilFailure_;
   std::set<std::string> failedWrites_;
   std::set<std::string> failedReads_;
 };

@@ -34,7 +34,7 @@ class Cluster {
     SimulatedMember& member = members.emplace_back(number, settings, timeline, network, checks);
     member.serviceSettings = service_;
     member.password = password_;
-    if (drawsLeases_) drawLeasesOf(member);
+    onNewMember(member);
     return member;
   }
   // Returns a member with the original's settings and a copy of its folder. It is not started,
@@ -64,11 +64,6 @@ class Cluster {
   void setPassword(const std::string& password) {
     password_ = password;
     for (SimulatedMember& member : members) member.password = password;
-  }
-  // Most starts of all members, also of later ones, get lease reads and a drifting clock.
-  void drawLeases() {
-    drawsLeases_ = true;
-    for (SimulatedMember& member : members) drawLeasesOf(member);
   }
   std::string newAddress() { return "host" + std::to_string(++addresses_) + ":8000"; }
   std::vector<std::string> addresses() const {
@@ -109,18 +104,14 @@ class Cluster {
   Network network{timeline};
   Checks checks{timeline};
   std::deque<SimulatedMember> members = {};
+  std::function<void(SimulatedMember&)> onNewMember = [](SimulatedMember&) {};
 
  private:
-  void drawLeasesOf(SimulatedMember& member) const {
-    member.leaseDraws = Random::stream(timeline.random.seed, 1, member.number());
-  }
-
   Settings settings_;
   ServiceSettings service_;
   std::deque<SimulatedMember> copies_ = {};
   std::string password_ = {};
   std::uint32_t addresses_ = 0;
-  bool drawsLeases_ = false;
 };
 
 }  // namespace raft::node::simulator

@@ -4,7 +4,8 @@
 
 namespace raft::node::simulator {
 
-Copies::Copies(Cluster& cluster, Time end) : cluster_(cluster), timeline_(cluster.timeline) {
+Copies::Copies(Swarm& swarm, Time end)
+    : causes_(swarm.causes), cluster_(swarm.cluster), timeline_(cluster_.timeline) {
   timeline_.after(timeline_.upTo(1s), [this] { rollBackDuringBootstrap(); });
   timeline_.after(timeline_.upTo(end.sinceOrigin()), [this] { cloneWithOtherPassword(); });
   timeline_.after(timeline_.upTo(end.sinceOrigin()), [this] {
@@ -23,6 +24,7 @@ void Copies::cloneWithOtherPassword() {
   SimulatedMember& clone = cluster_.copyOf(original);
   clone.settings.address = cluster_.newAddress();
   clone.password = "staging";
+  causes_.onMixUp();
   // No peer accepts it, so only the original can stop it: by its folder, or as a rival.
   const auto isInherited = [](Error::Code code) {
     return code == Error::Code::Removed || code == Error::Code::NeedsUpgrade;
@@ -62,6 +64,7 @@ void Copies::rollBackDuringBootstrap() {
     for (const auto& [name, bytes] : files) member.folder.put(name, bytes);
     timeline_.note(member.name() + " is rolled back");
     ++timeline_.counters["rollbacks during a bootstrap"];
+    causes_.onMixUp();
   });
 }
 
@@ -106,6 +109,7 @@ void Copies::checkRollback(bool losesLeader) {
 }
 
 void Copies::expectStop(SimulatedMember& copy, Error::Code code) {
+  causes_.onMixUp();
   if (!copy.start()) return timeline_.fail(copy.name() + " does not start");
   timeline_.runUntil([&] { return !copy.isUp(); }, 15s);
   if (copy.status().problemCode != code)

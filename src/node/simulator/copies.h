@@ -5,14 +5,14 @@
 #pragma once
 #include <vector>
 
-#include "node/simulator/cluster.h"
+#include "node/simulator/swarm.h"
 
 namespace raft::node::simulator {
 
 class Copies {
  public:
   // Takes copies at random times before `end`.
-  Copies(Cluster& cluster, Time end);
+  Copies(Swarm& swarm, Time end);
   Copies(const Copies&) = delete;
 
   // Requires healthy members, which nobody else restarts. All are up again afterwards.
@@ -26,6 +26,7 @@ class Copies {
   void checkRollback(bool losesLeader);
   void expectStop(SimulatedMember& copy, Error::Code code);
 
+  CauseJudge& causes_;
   Cluster& cluster_;
   Timeline& timeline_;
   SimulatedMember* original_ = nullptr;

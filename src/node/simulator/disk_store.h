@@ -1,6 +1,7 @@
 // The simulator's stores, with their state on a disk that syncs only when it is told to.
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <stdexcept>
 #include <utility>
 #include <vector>
@@ -9,6 +10,8 @@
 #include "node/simulator/store.h"
 
 namespace raft::node::simulator {
+
+enum class StoreCall : std::uint8_t { Apply, Commit, Load, Sync };
 
 struct StoreFile {
   std::vector<Contents> commits = {Contents()};  // a crash may drop all but the first
@@ -22,6 +25,12 @@ struct StoreFile {
   // A sync has failed. All commits but the first are in the page cache alone, and no later sync
   // saves them, until a load writes the store anew.
   bool isOnlyCached = false;
+  bool hasFailedSync = false;
+  std::uint64_t rewrites = 0;  // loads of what the store has itself saved, and still has
+  // For a class without hasData().
+  bool failsToSaveEmpty = false;  // save() reads a file that the first commit creates
+  std::uint64_t saveStamp = 0;    // unless it is 0, each save has the next one
+  std::function<void(StoreCall)> onCall = [](StoreCall) {};
 
   void dropCache() {
     if (std::exchange(isOnlyCached, false)) commits.resize(1);
@@ -38,6 +47,7 @@ class OnDisk : public Base {
   }
 
   std::string apply(const Context& context, std::string_view command) {
+    file_.onCall(StoreCall::Apply);
     open_.isInTransaction = true;
     open_.lastVersion = context.version;
     return Base::apply(context, command);
@@ -48,10 +58,12 @@ class OnDisk : public Base {
   }
   bool load(std::string_view bytes, MachineVersion version) {
     ++file_.loads;
+    if (!open_.mark.empty() && bytes.ends_with(open_.mark)) ++file_.rewrites;
     if (!static_cast<Store&>(*this).load(bytes, version)) return false;
     isWrittenAnew_ = true;
     if (file_.loadsAtOnce) commit(Mark::fromBytes(bytes.substr(bytes.rfind(' ') + 1)));
     open_.isInTransaction = true;
+    file_.onCall(StoreCall::Load);
     return true;
   }
   Mark storedMark() const { return Mark::fromBytes(file_.commits.back().mark); }
@@ -61,10 +73,11 @@ class OnDisk : public Base {
     if (std::exchange(isWrittenAnew_, false)) file_.isOnlyCached = false;
     open_.mark = mark.bytes();
     file_.commits.emplace_back(open_).isRotten = false;  // that bit has flipped in memory
+    file_.onCall(StoreCall::Commit);
   }
 
  protected:
-  StoreFile& file() { return file_; }
+  StoreFile& file() const { return file_; }
 
  private:
   Contents& open_;
@@ -78,6 +91,14 @@ class WithoutHasData : public OnDisk<Base> {
   using OnDisk<Base>::OnDisk;
 
   bool hasData() const = delete;
+  void save(SnapshotSink& sink) const {
+    StoreFile& file = this->file();
+    if (file.failsToSaveEmpty && file.commits.back() == Contents())
+      throw std::runtime_error("the store has no file yet");
+    Contents stamped = this->contents();
+    if (file.saveStamp != 0) stamped.stamp = file.saveStamp++;
+    stamped.save(sink);
+  }
 };
 
 template <class Base>
@@ -87,8 +108,9 @@ class Syncing : public OnDisk<Base> {
 
   void sync(const Mark& mark) {
     RAFT_ASSERT(mark == this->storedMark(), "a store is synced at its last commit");
+    this->file().onCall(StoreCall::Sync);
     if (std::exchange(this->file().failsNextSync, false)) {
-      this->file().isOnlyCached = true;
+      this->file().isOnlyCached = this->file().hasFailedSync = true;
       throw std::runtime_error("the disk has failed");
     }
     if (this->file().isOnlyCached) return;

@@ -13,44 +13,49 @@ bool quotesAnyOf(const std::string& message, const std::set<std::string>& causes
   return std::ranges::any_of(causes, [&](const auto& cause) { return message.contains(cause); });
 }
 
+}  // namespace
+
 // It inspects a copy, which meets none of the planned faults.
-bool looksDamaged(const SimulatedMember& member) {
+bool Excuses::looksDamaged(const SimulatedMember& member) const {
   wal::MemoryFolder copy;
   for (const auto& [name, bytes] : member.folder.files()) copy.put(name, bytes);
   Contents contents;
   machine::MachineOf<Store> machine(
       [&] { return Store(member.knownVersion, contents, [](const Applied&) {}); });
-  const wal::Result<Inspection> found = inspect(copy, machine);
+  const wal::Result<Inspection> found =
+      makeMachine ? inspect(copy, *makeMachine()) : inspect(copy, machine);
   return !found || found->verdict() == Inspection::Verdict::Damaged;
 }
 
-}  // namespace
-
-void Excuses::watch(SimulatedMember& member) {
+bool Excuses::hasCauseToStop(const SimulatedMember& member, const Status& last) const {
   // A running member outlives a failed write, and a full disk.
-  member.hasCauseToStop = [this, &member](const Status& last) {
-    if (last.problemCode == Error::Code::FolderUnusable ||
-        last.problemCode == Error::Code::DiskFull)
-      return quotesAnyOf(last.problem, member.folder.failedReads());
-    // The member itself checks the version, since the operator may have changed `knownVersion`.
-    return last.problemCode != Error::Code::NeedsUpgrade &&
-           explains(member, Error{.message = last.problem, .code = last.problemCode});
-  };
-  member.onStep = [this, &member](const Effects&, const Server& server) {
-    noteFlaw(member);
-    voters_[server.id] = server.configuration.voters;
-  };
-  member.onEvent = [this, &member, before = member.onEvent](const Event& event) {
-    before(event);
-    noteFlaw(member);
-    const auto* diverged = std::get_if<event::StateDiverged>(&event);
-    const auto* alarm = std::get_if<event::AlarmRaised>(&event);
-    if ((diverged && !explains(member.lastId(), *diverged)) || (alarm && !explains(member, *alarm)))
-      timeline_.fail(member.name() + " reports without cause: " + sentenceOf(event));
-  };
+  if (last.problemCode == Error::Code::FolderUnusable || last.problemCode == Error::Code::DiskFull)
+    return quotesAnyOf(last.problem, member.folder.failedReads());
+  // The member itself checks the version, since the operator may have changed `knownVersion`.
+  return last.problemCode != Error::Code::NeedsUpgrade &&
+         explains(member, Error{.message = last.problem, .code = last.problemCode});
+}
+
+void Excuses::stepped(const SimulatedMember& member, const Effects&, const Server& server) {
+  if (!member.isChecked) return;
+  noteFlaw(member);
+  voters_[server.id] = server.configuration.voters;
+}
+
+void Excuses::reported(const SimulatedMember& member, const Event& event) {
+  if (!member.isChecked) return;
+  noteFlaw(member);
+  const auto* diverged = std::get_if<event::StateDiverged>(&event);
+  const auto* alarm = std::get_if<event::AlarmRaised>(&event);
+  if ((diverged && !explains(member.lastId(), *diverged)) || (alarm && !explains(member, *alarm)))
+    timeline_.fail(member.name() + " reports without cause: " + sentenceOf(event));
 }
 
 void Excuses::beforeStart(SimulatedMember& member) {
+  if (!member.isChecked) return;
+  member.hasCauseToStop = [this, &member](const Status& last) {
+    return hasCauseToStop(member, last);
+  };
   member.mayRot = false;
   member.folder.forgetFailures();
   if (member.folder.flippedFiles().empty()) {
@@ -62,6 +67,7 @@ void Excuses::beforeStart(SimulatedMember& member) {
 }
 
 void Excuses::afterStart(const SimulatedMember& member, const Result<>& started) {
+  if (!member.isChecked) return;
   for (const std::string& failure : member.folder.failedReads()) {
     if (failure.contains(wal::addressesFileName)) continue;  // that file holds only hints
     ++timeline_.counters["starts that cannot read"];

@@ -1,4 +1,4 @@
-// Judges each stop, refused start, report of damage and report of divergence in a run with faults.
+// Judges each stop, refused start, report of damage and report of divergence of a checked member.
 // It excuses one only if a fault has given that member that cause, and else fails the timeline.
 #pragma once
 #include <map>
@@ -9,21 +9,27 @@
 
 namespace raft::node::simulator {
 
-class Excuses {
+class Excuses final : public Judge {
  public:
   Excuses(Timeline& timeline, const Checks& checks) : timeline_(timeline), checks_(checks) {}
 
-  // Takes the member's `hasCauseToStop` and `onStep`, and extends its `onEvent`.
-  void watch(SimulatedMember& member);
   // The operator has asked to remove that member.
   void onRemoval(ServerId id) { removals_.insert(id); }
   // A fault has damaged the file at that path.
   void onDamage(const std::string& path) { damaged_.insert(path); }
   // The faults of one process excuse nothing in the next. These two also check inspect().
-  void beforeStart(SimulatedMember& member);
-  void afterStart(const SimulatedMember& member, const Result<>& started);
+  void beforeStart(SimulatedMember& member) override;
+  void afterStart(const SimulatedMember& member, const Result<>& started) override;
+  void stepped(const SimulatedMember& member, const Effects& effects,
+               const Server& server) override;
+  void reported(const SimulatedMember& member, const Event& event) override;
+
+  // For inspect(), if the members have another class than Store.
+  std::function<std::unique_ptr<machine::Machine>()> makeMachine = {};
 
  private:
+  bool hasCauseToStop(const SimulatedMember& member, const Status& last) const;
+  bool looksDamaged(const SimulatedMember& member) const;
   // Whether its last process may stop with that error, or refuse to start.
   bool explains(const SimulatedMember& member, const Error& error) const;
   void noteFlaw(const SimulatedMember& member);

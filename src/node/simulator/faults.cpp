@@ -13,59 +13,14 @@ namespace {
 constexpr std::int64_t maxMembers = 5;
 }
 
-Faults::Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)> burst)
-    : cluster_(cluster),
-      timeline_(cluster.timeline),
-      end_(end),
-      burst_(std::move(burst)),
-      maxGap_(timeline_.random.between(250ms, 1250ms)),
-      newestVersion_(1 + timeline_.random.below(3)),
-      hasDigest_(!timeline_.oneIn(5)),
-      hasStoresOnDisk_(timeline_.oneIn(3)) {
-  // Each run leaves out some kinds, so that the others meet more often.
-  for (const Fault kind : {&Faults::crashOne,
-                           &Faults::crashSeveral,
-                           &Faults::crashInJob,
-                           &Faults::crashAllInJobs,
-                           &Faults::crashTwice,
-                           &Faults::stopOne,
-                           &Faults::moveAll,
-                           &Faults::pause,
-                           &Faults::isolate,
-                           &Faults::partition,
-                           &Faults::breakConnections,
-                           &Faults::failDisk,
-                           &Faults::fillDisk,
-                           &Faults::slowDisk,
-                           &Faults::jumpClock,
-                           &Faults::addMember,
-                           &Faults::removeMember,
-                           &Faults::transfer,
-                           &Faults::requestSnapshot,
-                           &Faults::upgradeOne,
-                           &Faults::upgradeAll,
-                           &Faults::rollBackOne,
-                           &Faults::corruptOne,
-                           &Faults::slowLinks,
-                           &Faults::applyLong,
-                           &Faults::wipeDisk,
-                           &Faults::addVanishingSpares,
-                           &Faults::feignCrash,
-                           &Faults::failRead,
-                           &Faults::flipStoredBit,
-                           &Faults::causeFetch,
-                           &Faults::failRemoval,
-                           &Faults::stallWorker,
-                           &Faults::garbleBytes,
-                           &Faults::askTheImpossible,
-                           &Faults::flood,
-                           &Faults::sendSignsOfLife,
-                           &Faults::expireCalls,
-                           &Faults::raiseAlarm}) {
-    if (timeline_.oneIn(2)) kinds_.insert(kinds_.end(), 1 + timeline_.random.below(3), kind);
-  }
+Faults::Faults(Swarm& swarm, Time end, std::function<void(SimulatedMember&)> burst)
+    : Nemesis(swarm, end, std::move(burst)),
+      newestVersion_(swarm.has("versions") ? 2 + timeline_.random.below(2) : 1) {
   for (SimulatedMember& member : cluster_.members) manage(member);
-  if (hasStoresOnDisk_ && !cluster_.members[0].settings.cluster.empty() && timeline_.oneIn(2))
+  // Without hasData(), nothing would bring that data to a later member.
+  const SimulatedMember& first = cluster_.members[0];
+  if (hasStoresOnDisk_ && !first.settings.cluster.empty() && first.store.tellsOfData &&
+      swarm.has("founders with data"))
     giveFoundersData();
   // The worst moment for a return to an older program.
   cluster_.checks.onRaise = [this] {
@@ -73,12 +28,12 @@ Faults::Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)>
     if (hasStoresOnDisk_ && timeline_.now() + 1s < end_)
       timeline_.after(timeline_.upTo(1s), [this] { crashSeveral(); });
   };
-  if (timeline_.oneIn(3))
+  if (swarm.has("wipe in a bootstrap"))
     timeline_.after(1s + timeline_.upTo(1s), [this] { wipeDuringBootstrap(); });
-  if (hasStoresOnDisk_ && !timeline_.oneIn(3)) crashAfterSetTime();
-  if (!timeline_.oneIn(4)) keepChangingLayouts();
+  if (hasStoresOnDisk_ && swarm.has("crash after setTime")) crashAfterSetTime();
+  if (swarm.has("changing layouts")) keepChangingLayouts();
   timeline_.at(end_, [this] { endFaults(); });
-  if (!kinds_.empty()) next();
+  begin(timeline_.random.between(250ms, 1250ms), swarm.actionsOf(*this));
 }
 
 bool Faults::mustBeMember(const SimulatedMember& member) {
@@ -86,18 +41,10 @@ bool Faults::mustBeMember(const SimulatedMember& member) {
                               member.settings.bootstrap.empty());
 }
 
-void Faults::next() {
-  timeline_.after(timeline_.upTo(timeline_.oneIn(4) ? 30ms : maxGap_), [this] {
-    if (isOver()) return;
-    (this->*timeline_.oneOf(kinds_))();
-    next();
-  });
-}
-
 void Faults::endFaults() {
   timeline_.note("the faults end");
   for (SimulatedMember& member : cluster_.members) endFaultsOf(member);
-  if (has(&Faults::flipStoredBit) && timeline_.oneIn(2)) flipStoredBit();  // for a scrub to find
+  if (swarm_.has("flipped bit") && timeline_.oneIn(2)) flipStoredBit();  // for a scrub to find
 }
 
 void Faults::endFaultsOf(SimulatedMember& member) {
@@ -116,17 +63,13 @@ void Faults::endFaultsOf(SimulatedMember& member) {
 
 void Faults::manage(SimulatedMember& member) {
   constexpr std::array jobTimes{200us, 2000us, 10'000us};
-  constexpr std::array sectors{1U, 16U, 512U};
   states_[member.number()] = {};
   member.jobTime = timeline_.oneOf(jobTimes);
-  member.folder.setSectorBytes(timeline_.oneOf(sectors));
   member.hasLongTurns = timeline_.oneIn(6);
   drawProgram(member);
   member.onEvent = [this, &member](const Event& event) {
     if (std::holds_alternative<event::SnapshotFetchStarted>(event)) onFetchStarted(member);
   };
-  excuses_.watch(member);
-  promises_.watch(member);
   member.onDown = [this, &member] { restartLater(member); };
   timeline_.after(timeline_.upTo(100ms), [this, &member] { start(member); });
 }
@@ -157,13 +100,11 @@ void Faults::start(SimulatedMember& member) {
     member.crashAfter(1 + timeline_.random.below(40), crash);
   }
   harmStart(member);
-  excuses_.beforeStart(member);
   const Result<> started = member.start();
-  excuses_.afterStart(member, started);
   if (!started) return onRefusal(member, started.error());
   state.hasOpened = true;
   // It has yet to apply the entries that it has evicted.
-  if (has(&Faults::flipStoredBit) && !isOver() && timeline_.oneIn(5))
+  if (swarm_.has("flipped bit") && !isOver() && timeline_.oneIn(5))
     flipBitIn(member, wal::segmentPrefix);
 }
 
@@ -185,6 +126,7 @@ bool Faults::mayMove() const {
 void Faults::move(SimulatedMember& member) {
   if (member.isUp()) return;
   ++timeline_.counters["members moved"];
+  swarm_.causes.onMixUp();
   if (!freeAddresses_.empty() && timeline_.oneIn(3)) {
     return std::swap(member.settings.address, timeline_.oneOf(freeAddresses_));
   }
@@ -221,7 +163,7 @@ void Faults::removeMember() {
   });
   if (!contact || id == ServerId{0} || !othersStay || hasCorrupted_ || hasLosses_) return;
   member.mayStop = true;
-  excuses_.onRemoval(id);
+  swarm_.excuses.onRemoval(id);
   contact->remove(id, timeline_.upTo(4s));
 }
 
@@ -241,141 +183,6 @@ void Faults::stopOne() {
   ++timeline_.counters["clean stops"];
   burst_(member);
   member.stop();
-}
-
-// Crashes.
-
-void Faults::crashOne() { victim().crash(anyCrash()); }
-
-void Faults::crashSeveral() {
-  const bool all = timeline_.oneIn(2);
-  for (SimulatedMember& member : cluster_.members) {
-    if (all || timeline_.oneIn(2)) member.crash(anyCrash());
-  }
-}
-
-void Faults::crashInJob() {
-  constexpr std::array workers{Worker::Log, Worker::Machine, Worker::Transfer};
-  const Worker worker = timeline_.oneOf(workers);
-  SimulatedMember& member =
-      worker == Worker::Transfer ? timeline_.oneOf(cluster_.members) : victim();
-  if (worker == Worker::Transfer) leaveBehind(member);
-  timeline_.note(member.name() + " will crash in a job");
-  const Crash crash = anyCrash();
-  member.crashAfter(1 + timeline_.random.below(timeline_.oneIn(2) ? 4 : 20), crash, worker);
-}
-
-// While the member is down, the leader compacts its log. So the member needs a snapshot.
-void Faults::leaveBehind(SimulatedMember& member) {
-  member.crash(Crash::Kill);
-  if (SimulatedMember* leader = cluster_.leader()) burst_(*leader);
-  timeline_.after(100ms, [this] {
-    SimulatedMember* leader = cluster_.leader();
-    if (leader != nullptr && leader->isAwake()) leader->snapshot(4s);
-  });
-}
-
-// All lose power at about the same write.
-void Faults::crashAllInJobs() {
-  timeline_.note("all will lose power in a job");
-  for (SimulatedMember& member : cluster_.members) {
-    member.crashAfter(1 + timeline_.random.below(4), Crash::PowerCut, Worker::Log);
-  }
-}
-
-// The second process reads what the first has not synced.
-void Faults::crashTwice() {
-  SimulatedMember& member = victim();
-  timeline_.note(member.name() + " will be killed in a job, and later lose power");
-  member.crashAfter(1 + timeline_.random.below(3), Crash::Kill, Worker::Log);
-  timeline_.after(timeline_.upTo(500ms), [this, &member] {
-    if (!isOver()) member.crash(Crash::PowerCut);
-  });
-}
-
-// Time and the network.
-
-void Faults::pause() {
-  SimulatedMember& member = victim();
-  if (!member.isUp()) return;
-  const Duration duration = drawDuration(member.name() + " is paused");
-  member.pause(duration);
-  // Then clients reach it before it learns of a new leader.
-  if (timeline_.oneIn(2)) cluster_.isolate(member, duration + 50ms);
-  timeline_.after(duration, [this, &member] { burst_(member); });
-}
-
-void Faults::jumpClock() {
-  SimulatedMember& member = victim();
-  const Duration farthest = timeline_.oneIn(2) ? 8h : Duration(3s);
-  member.wallOffset = timeline_.upTo(2 * farthest) - farthest;
-  timeline_.note(words(member.name(), "'s wall clock jumps to ", member.wallOffset / 1ms,
-                       " ms from the true time"));
-  if (timeline_.oneIn(2))
-    timeline_.after(timeline_.upTo(1s), [&member] { member.wallOffset = {}; });
-  if (timeline_.oneIn(2)) return;
-  timeline_.after(timeline_.upTo(2s), [this] {
-    SimulatedMember* asked = awakeMember();
-    if (asked != nullptr && !isOver()) asked->setTime(2s);
-  });
-}
-
-void Faults::isolate() {
-  SimulatedMember& member = victim();
-  cluster_.isolate(member, drawDuration(member.name() + " is isolated"));
-}
-
-void Faults::partition() {
-  std::vector<std::uint32_t> left, right;
-  std::string names;
-  for (const SimulatedMember& member : cluster_.members) {
-    const bool isLeft = timeline_.oneIn(2);
-    (isLeft ? left : right).push_back(member.number());
-    if (isLeft) names += member.name() + " ";
-  }
-  const bool isOneWay = timeline_.oneIn(3);
-  const Duration duration = drawDuration(names + (isOneWay ? "cannot send" : "are cut off"));
-  for (const std::uint32_t one : left) {
-    for (const std::uint32_t other : right) {
-      cluster_.network.hold(one, other, duration);
-      if (!isOneWay) cluster_.network.hold(other, one, duration);
-    }
-  }
-}
-
-void Faults::breakConnections() {
-  timeline_.note("connections break");
-  for (std::uint64_t left = 1 + timeline_.random.below(4); left > 0; --left) {
-    if (SimulatedMember* member = awakeMember()) burst_(*member);
-    timeline_.after(timeline_.upTo(10ms), [this] { cluster_.network.breakOne(); });
-  }
-}
-
-void Faults::garbleBytes() {
-  SimulatedMember& member = victim();
-  member.onReceive = [this, &member, isDone = false](LinkId, std::string& bytes) mutable {
-    if (std::exchange(isDone, true) || isOver()) return;
-    timeline_.note("a bit flips on the way to " + member.name());
-    timeline_.oneOf(bytes) ^= 1;
-  };
-}
-
-// Random choices.
-
-SimulatedMember& Faults::victim() {
-  SimulatedMember* leader = timeline_.oneIn(2) ? cluster_.leader() : nullptr;
-  return leader ? *leader : timeline_.oneOf(cluster_.members);
-}
-
-SimulatedMember* Faults::awakeMember() {
-  SimulatedMember& member = timeline_.oneOf(cluster_.members);
-  return member.isAwake() ? &member : nullptr;
-}
-
-Duration Faults::drawDuration(const std::string& what) {
-  const Duration duration = std::min(timeline_.upTo(2s), end_ - timeline_.now());
-  timeline_.note(what + " for " + std::to_string(duration / 1ms) + " ms");
-  return duration;
 }
 
 }  // namespace raft::node::simulator

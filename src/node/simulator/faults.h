@@ -1,7 +1,6 @@
-// The faults of a seeded run, and the operator who restarts, upgrades, moves, adds and removes
-// members.
+// A careful operator, who restarts, upgrades, moves, adds and removes members, and the faults that
+// need that operator or the simulator's own state machine.
 #pragma once
-#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -9,18 +8,15 @@
 #include <string>
 #include <vector>
 
-#include "node/simulator/cluster.h"
-#include "node/simulator/excuses.h"
-#include "node/simulator/promise_checks.h"
+#include "node/simulator/nemesis.h"
 
 namespace raft::node::simulator {
 
-class Faults {
+class Faults : private Nemesis {
  public:
   // Starts the founders. Faults follow until `end`, and none lasts beyond it. Members that are down
   // are started again, also later. `burst` has clients call at a member.
-  Faults(Cluster& cluster, Time end, std::function<void(SimulatedMember&)> burst);
-  Faults(const Faults&) = delete;
+  Faults(Swarm& swarm, Time end, std::function<void(SimulatedMember&)> burst);
 
   // After the faults, all members know this version and allow it.
   MachineVersion newestVersion() const { return newestVersion_; }
@@ -35,52 +31,27 @@ class Faults {
   static bool mustBeMember(const SimulatedMember& member);
 
  private:
+  friend struct Rows;
   using Fault = void (Faults::*)();
   struct MemberState {
     bool hasOpened = false;
     bool isLost = false;  // the member never starts again
   };
 
-  void next();
   void manage(SimulatedMember& member);
   void restartLater(SimulatedMember& member);
   void start(SimulatedMember& member);
   void onRefusal(SimulatedMember& member, const Error& error);
   void move(SimulatedMember& member);
-  void leaveBehind(SimulatedMember& member);
   void endFaults();
   void endFaultsOf(SimulatedMember& member);
 
-  void crashOne();
-  void crashSeveral();
-  void crashInJob();
-  void crashAllInJobs();
-  void crashTwice();
   void stopOne();
   void moveAll();
-  void pause();
-  void isolate();
-  void partition();
-  void breakConnections();
-  void garbleBytes();
-  void jumpClock();
   void addMember();
   void removeMember();
   void transfer();
   void requestSnapshot();
-
-  // faults_of_disks.cpp
-  void failDisk();
-  void fillDisk();
-  void endDiskFaultLater(SimulatedMember& member, const std::string& what);
-  void slowDisk();
-  void failRead();
-  void failReadAt(SimulatedMember& member);
-  void flipStoredBit();
-  void flipBitIn(SimulatedMember& member, std::string_view prefix);
-  void harmStart(SimulatedMember& member);
-  void failRemoval();
-  void stallWorker();
 
   // faults_of_fetches.cpp
   void causeFetch();
@@ -122,30 +93,12 @@ class Faults {
   // faults_of_load.cpp
   void slowLinks();
   void applyLong();
-  void feignCrash();
 
-  // Picks a member, with a bias towards the leader.
-  SimulatedMember& victim();
-  // Picks a random member. Returns null if that one is down or paused.
-  SimulatedMember* awakeMember();
-  Crash anyCrash() { return timeline_.oneIn(3) ? Crash::Kill : Crash::PowerCut; }
-  // Draws the duration of a fault, and logs the fault.
-  Duration drawDuration(const std::string& what);
-  bool has(Fault kind) const { return std::ranges::count(kinds_, kind) != 0; }
   bool mayMove() const;
-  bool isOver() const { return timeline_.now() >= end_; }
 
-  Cluster& cluster_;
-  Timeline& timeline_;
-  Excuses excuses_{timeline_, cluster_.checks};
-  PromiseChecks promises_{timeline_};
-  Time end_;
-  std::function<void(SimulatedMember&)> burst_;
-  std::vector<Fault> kinds_ = {};
-  Duration maxGap_;  // between faults, at most
   MachineVersion newestVersion_;
-  bool hasDigest_;
-  bool hasStoresOnDisk_;
+  bool hasDigest_ = !swarm_.has("no digest");
+  bool hasStoresOnDisk_ = swarm_.has("stores on disk");
   bool hasCorrupted_ = false;
   bool hasLosses_ = false;
   std::set<std::string> spares_ = {};  // their addresses

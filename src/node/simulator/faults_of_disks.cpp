@@ -1,7 +1,7 @@
 // Disks that fail, fill up, slow down and flip bits.
 #include <array>
 
-#include "node/simulator/faults.h"
+#include "node/simulator/nemesis.h"
 #include "wal/format.h"
 
 namespace raft::node::simulator {
@@ -11,7 +11,7 @@ constexpr std::array<std::string_view, 3> storedKinds{wal::memberFileName, wal::
                                                       wal::snapshotPrefix};
 }
 
-void Faults::failDisk() {
+void Nemesis::failDisk() {
   SimulatedMember& member = victim();
   const bool isSync = !timeline_.oneIn(3);
   if (isSync) {
@@ -22,7 +22,7 @@ void Faults::failDisk() {
   endDiskFaultLater(member, isSync ? " may fail a sync" : " may fail a write");
 }
 
-void Faults::fillDisk() {
+void Nemesis::fillDisk() {
   SimulatedMember& member = victim();
   const std::uint64_t room = timeline_.oneIn(2) ? 0 : timeline_.random.below(2000);
   member.folder.setCapacity(timeline_.oneIn(3) ? 0 : member.folder.usedBytes() + room);
@@ -30,7 +30,7 @@ void Faults::fillDisk() {
   endDiskFaultLater(member, " has a full disk");
 }
 
-void Faults::endDiskFaultLater(SimulatedMember& member, const std::string& what) {
+void Nemesis::endDiskFaultLater(SimulatedMember& member, const std::string& what) {
   const Time until = timeline_.now() + drawDuration(member.name() + what);
   timeline_.at(until, [&member] {
     member.folder.cancelFailures();
@@ -39,27 +39,40 @@ void Faults::endDiskFaultLater(SimulatedMember& member, const std::string& what)
   });
 }
 
-void Faults::slowDisk() {
+void Nemesis::slowDisk() {
   SimulatedMember& member = victim();
   member.jobTime = 100ms;
   timeline_.after(drawDuration(member.name() + " has a slow disk"),
                   [&member] { member.jobTime = 1ms; });
 }
 
-void Faults::failRead() { failReadAt(victim()); }
+void Nemesis::failRead() { failReadAt(victim()); }
 
-void Faults::failReadAt(SimulatedMember& member) {
+void Nemesis::failReadAt(SimulatedMember& member) {
   member.folder.failNextRead(timeline_.random.below(timeline_.oneIn(2) ? 12 : 40));
   endDiskFaultLater(member, " may fail a read");
 }
 
-void Faults::flipStoredBit() {
+void Nemesis::failLookup() { failLookupAt(victim()); }
+
+void Nemesis::failLookupAt(SimulatedMember& member) {
+  member.folder.failNextLookup(timeline_.random.below(30));
+  endDiskFaultLater(member, " may fail to open or list a file");
+}
+
+void Nemesis::failNameChange() {
+  SimulatedMember& member = victim();
+  member.folder.failNextNameChange(timeline_.random.below(6));
+  endDiskFaultLater(member, " may fail to create, rename or remove a file");
+}
+
+void Nemesis::flipStoredBit() {
   SimulatedMember& member = victim();
   flipBitIn(member, timeline_.oneOf(storedKinds));
 }
 
 // The zeros at a segment's end are spared, since they hold nothing yet.
-void Faults::flipBitIn(SimulatedMember& member, std::string_view prefix) {
+void Nemesis::flipBitIn(SimulatedMember& member, std::string_view prefix) {
   if (!member.folder.flippedFiles().empty()) return;
   wal::MemoryFolder synced;
   member.folder.copySyncedTo(synced);
@@ -77,26 +90,28 @@ void Faults::flipBitIn(SimulatedMember& member, std::string_view prefix) {
   timeline_.note(words("a bit flips in byte ", bit / 8, " of ", member.folder.pathOf(name)));
   ++timeline_.counters["stored bits flipped"];
   member.folder.flipBit(name, bit);
-  excuses_.onDamage(member.folder.pathOf(name));
+  swarm_.causes.onDamage(member);
+  swarm_.excuses.onDamage(member.folder.pathOf(name));
   if (const auto number = wal::numberInName(wal::segmentPrefix, name))  // its next name
-    excuses_.onDamage(member.folder.pathOf(wal::numberedName(wal::retiredPrefix, *number)));
+    swarm_.excuses.onDamage(member.folder.pathOf(wal::numberedName(wal::retiredPrefix, *number)));
 }
 
 // A start reads the most, and no memory can replace what it finds damaged.
-void Faults::harmStart(SimulatedMember& member) {
+void Nemesis::harmStart(SimulatedMember& member) {
   if (isOver() || !timeline_.oneIn(5)) return;
-  if (has(&Faults::failRead) && timeline_.oneIn(2)) return failReadAt(member);
-  if (has(&Faults::flipStoredBit)) flipBitIn(member, timeline_.oneOf(storedKinds));
+  if (swarm_.has("failed open or listing") && timeline_.oneIn(2)) return failLookupAt(member);
+  if (swarm_.has("failed read") && timeline_.oneIn(2)) return failReadAt(member);
+  if (swarm_.has("flipped bit")) flipBitIn(member, timeline_.oneOf(storedKinds));
 }
 
-void Faults::failRemoval() {
+void Nemesis::failRemoval() {
   SimulatedMember& member = victim();
   member.folder.keepFile(
       wal::numberedName(wal::snapshotPrefix, member.status().snapshotIndex.value));
   endDiskFaultLater(member, " cannot remove its snapshot");
 }
 
-void Faults::stallWorker() {
+void Nemesis::stallWorker() {
   SimulatedMember& member = victim();
   constexpr std::array workers{Worker::Log, Worker::Machine, Worker::Transfer};
   const Worker worker = timeline_.oneOf(workers);

@@ -37,7 +37,7 @@ void Faults::saveEverywhereAfter(Duration delay) {
 }
 
 void Faults::onFetchStarted(SimulatedMember& member) {
-  if (!has(&Faults::causeFetch) || timeline_.oneIn(4)) return;
+  if (!swarm_.has("fetch") || timeline_.oneIn(4)) return;
   if (timeline_.oneIn(2)) return timeline_.after(0s, [this, &member] { harmFetch(member); });
   timeline_.after(timeline_.upTo(2 * (cluster_.network.latency + member.jobTime)),
                   [this, &member] { interruptFetch(member); });

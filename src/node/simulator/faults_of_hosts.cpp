@@ -31,7 +31,7 @@ void Faults::expireCalls() {
   const ClientRequest request{timeline_.oneIn(2) ? ClientRequest::Kind::Read
                                                  : ClientRequest::Kind::Write};
   const Duration timeout = timeline_.upTo(4s);
-  const Time until = timeline_.now() + timeout;
+  const Time until = member.ownTime(timeline_.now() + timeout);
   const FutureResult<std::string> early = member.call(request, timeout);
   const FutureResult<std::string> late = member.call(request, timeout + 1us);
   const bool wasRefused = late->has_value();

@@ -1,4 +1,4 @@
-// Healthy members that seem dead: links with a low rate, large commands, long applies, refusals.
+// Healthy members that seem dead: links with a low rate, large commands, long applies.
 #include "node/simulator/faults.h"
 
 namespace raft::node::simulator {
@@ -18,15 +18,6 @@ void Faults::slowLinks() {
                   .expected = std::string(1 + timeline_.random.below(rate), '#')},
                  timeout);
   }
-}
-
-// The others get a false hint, as from a firewall that rejects their packets.
-void Faults::feignCrash() {
-  const SimulatedMember* member = cluster_.leader();
-  if (member == nullptr) return;
-  const Duration duration = drawDuration(member->name() + " seems to have crashed");
-  cluster_.network.reset(member->number(), duration);
-  if (timeline_.oneIn(2)) cluster_.network.holdAllFrom(member->number(), duration);
 }
 
 void Faults::applyLong() {

@@ -32,6 +32,7 @@ void Faults::retry(Fault fault) {
 
 void Faults::lose(SimulatedMember& member) {
   member.mayStop = true;
+  swarm_.causes.onMixUp();
   states_[member.number()].isLost = true;
   member.crash(anyCrash());
 }
@@ -137,10 +138,7 @@ void Faults::addVanishingSpare(std::uint32_t left) {
   SimulatedMember& spare = cluster_.newMember();
   spare.settings.join = others;
   spare.knownVersion = newestVersion_;
-  spare.hasDigest = hasDigest_;
   spare.mayStop = true;
-  excuses_.watch(spare);
-  promises_.watch(spare);
   spares_.insert(spare.settings.address);
   std::ignore = spare.start();
   timeline_.after(std::min(timeline_.upTo(1s), end_ - timeline_.now()), [this, &spare, left] {

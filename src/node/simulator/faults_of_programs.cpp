@@ -18,14 +18,9 @@ void flipBitInMemory(Timeline& timeline, SimulatedMember& member, Time end) {
 }  // namespace
 
 void Faults::drawProgram(SimulatedMember& member) {
-  member.hasDigest = hasDigest_;
   member.mayDiffer = hasCorrupted_;
   member.knownVersion = 1 + timeline_.random.below(newestVersion_.value);
   if (timeline_.oneIn(10)) member.settings.maxVersion = 1;
-  // The others show what the state must be.
-  member.keepsState = member.losesCommits = hasStoresOnDisk_ && !timeline_.oneIn(5);
-  member.store.loadsAtOnce = timeline_.oneIn(2);
-  member.store.syncs = timeline_.oneIn(2);
 }
 
 void Faults::giveFoundersData() {

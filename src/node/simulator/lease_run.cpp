@@ -1,108 +1,32 @@
 // Seeded runs that depose one leader after another, among members with unequal timeouts. Several
 // faults come within one lease, which they seldom do in the other runs.
-#include <algorithm>
 #include <array>
-#include <map>
 
-#include "node/links/frame.h"
-#include "node/links/protocol.h"
-#include "node/simulator/cluster.h"
+#include "node/simulator/nemesis.h"
 #include "node/simulator/run.h"
-#include "raft/wire.h"
 
 namespace raft::node::simulator {
 
 namespace {
 
-// Holds both sides to the grants on the wire, also where no election follows from a breach.
-class GrantJudge {
- public:
-  explicit GrantJudge(Cluster& cluster) : cluster_(cluster) {
-    for (SimulatedMember& member : cluster.members) {
-      Voter& voter = voters_[member.number()];
-      member.onSend = [this, &member](std::string_view bytes) { sent(member, bytes); };
-      member.onStep = [this, &voter](const Effects& effects, const Server& server) {
-        stepped(voter, effects, server);
-      };
-      member.afterTurn = [&voter] { voter.termAtLastTurn = voter.term; };
-      member.onDown = [&voter] { voter = {.boundUntil = voter.boundUntil}; };
-    }
-  }
-
- private:
-  struct Voter {
-    Time boundUntil = {};
-    Term term = 0;
-    Term termAtLastTurn = 0;
-  };
-
-  void sent(const SimulatedMember& member, std::string_view bytes) {
-    while (const auto body = takeFrame(bytes, maxFrameBytes).value_or(std::nullopt)) {
-      const Packet packet = wire::valueOf<Packet>(*body).value_or(Ping{});
-      if (const auto* request = std::get_if<LeaseRequest>(&packet))
-        askedAt_.try_emplace({request->term, request->sentAt}, timeline_.now());
-      if (const auto* grant = std::get_if<LeaseGrant>(&packet)) granted(member, *grant);
-    }
-  }
-
-  void granted(const SimulatedMember& member, const LeaseGrant& grant) {
-    Voter& voter = voters_[member.number()];
-    if (grant.request.term < voter.termAtLastTurn)
-      timeline_.fail(member.name() + " grants a lease for a term that it has left");
-    const Time asked = askedAt_.at({grant.request.term, grant.request.sentAt});
-    voter.boundUntil = std::max(voter.boundUntil, asked + Duration(grant.microseconds));
-    timeline_.at(voter.boundUntil, [this] { checkHolders(); });
-  }
-
-  // Each election but that of a transfer begins with pre-votes.
-  void stepped(Voter& voter, const Effects& effects, const Server& server) {
-    voter.term = server.currentTerm;
-    if (!server.is<Follower>()) voter.boundUntil = {};  // its leader has told it to stand
-    if (timeline_.now() >= voter.boundUntil) return;
-    for (const Send& each : effects.send) {
-      const Message& message = each.envelope.message;
-      const auto* answer = std::get_if<PreVote::Response>(&message);
-      if (answer ? answer->voteGranted : std::holds_alternative<PreVote::Request>(message))
-        timeline_.fail(words("member ", server.id, " joins an election despite its promise"));
-    }
-  }
-
-  void checkHolders() {
-    for (const SimulatedMember& member : cluster_.members) {
-      const Node* node = member.runningNode();
-      if (node == nullptr || !node->holdsLease()) continue;
-      const auto bound = std::ranges::count_if(voters_, [&](const auto& each) {
-        return each.first == member.number() || timeline_.now() < each.second.boundUntil;
-      });
-      if (2 * bound <= std::ssize(voters_))
-        timeline_.fail(member.name() + " holds a lease without the promises of a majority");
-    }
-  }
-
-  Cluster& cluster_;
-  Timeline& timeline_ = cluster_.timeline;
-  std::map<std::uint32_t, Voter> voters_ = {};
-  std::map<std::pair<Term, std::uint64_t>, Time> askedAt_ = {};
-};
-
 class LeaseRun {
  public:
-  explicit LeaseRun(std::uint64_t seed) : cluster_(seed, seed % 4 == 0 ? 5 : 3) {
-    cluster_.drawLeases();
+  explicit LeaseRun(std::uint64_t seed)
+      : cluster_(seed, seed % 4 == 0 ? 5 : 3), swarm_(cluster_, seed, Profile::Leases) {
     cluster_.network.mayDropDials = false;
-    timeline_.note(words("seed ", seed));
   }
 
   const Timeline& timeline() const { return timeline_; }
   void play() {
     for (SimulatedMember& member : cluster_.members) start(member);
+    nemesis_.begin(2s);
     for (int round = 0; round < 3; ++round) {
       timeline_.runUntil([this] { return cluster_.leader() != nullptr; }, 5s);
       callFor(timeline_.upTo(600ms));
       if (SimulatedMember* leader = cluster_.leader()) depose(*leader);
       callFor(timeline_.upTo(longestFault));
     }
-    timeline_.run(longestFault);
+    timeline_.run(std::max(longestFault, endOfFaults - timeline_.now()));
     for (SimulatedMember& member : cluster_.members) {
       if (!timeline_.failure().empty()) return;
       const auto reply = cluster_.await(member.call({.kind = ClientRequest::Kind::Read}, 30s));
@@ -113,6 +37,7 @@ class LeaseRun {
 
  private:
   static constexpr Duration longestFault = 1500ms;
+  static constexpr Time endOfFaults = 3s;  // of the swarm
 
   void start(SimulatedMember& member) {
     constexpr std::array timeouts{150ms, 300ms, 800ms};
@@ -176,7 +101,8 @@ class LeaseRun {
 
   Cluster cluster_;
   Timeline& timeline_ = cluster_.timeline;
-  GrantJudge judge_{cluster_};
+  Swarm swarm_;
+  Nemesis nemesis_{swarm_, endOfFaults};
   std::uint64_t values_ = 0;
 };
 

@@ -13,6 +13,7 @@
 #include "node/node.h"
 #include "node/simulator/checks.h"
 #include "node/simulator/disk_store.h"
+#include "node/simulator/judge.h"
 #include "node/simulator/network.h"
 #include "node/simulator/whole_entries.h"
 #include "wal/memory_folder_test_support.h"
@@ -40,8 +41,14 @@ class SimulatedMember final : private Host, private Endpoint {
   void crash(Crash crash);
   // The member crashes after so many file operations: from now on, or in the next job of `worker`.
   void crashAfter(std::uint64_t operations, Crash crash, std::optional<Worker> worker = {});
+  // The member is killed within the next such call of its store.
+  void killIn(StoreCall call) { fatalCall_ = call; }
   void cancelCrash();
   void pause(Duration duration);
+  // A pause in which its monotonic clock stands still. Requires isAwake().
+  void suspend(Duration duration);
+  // What that clock shows at a time from now on.
+  Time ownTime(Time time) const { return std::max(time, suspendedUntil_) - slept_; }
   // Time passes within the present turn, for this member alone. Call it from the node.
   void beBusy(Duration duration);
   // No job of that worker runs for a while. Requires that it is up.
@@ -50,6 +57,9 @@ class SimulatedMember final : private Host, private Endpoint {
   void stop();
   // Checks that its store makes no difference to a recovery. Requires that it is down.
   void checkRecovery();
+
+  // A new object of its class, on its store.
+  std::unique_ptr<machine::Machine> newMachine();
 
   // These require isAwake(). `then` runs within the callback.
   FutureResult<std::string> call(const ClientRequest& request, Duration timeout,
@@ -71,6 +81,10 @@ class SimulatedMember final : private Host, private Endpoint {
   // The simulator's number for the member, which may differ from its Raft id.
   std::uint32_t number() const override { return number_; }
   std::string name() const { return "m" + std::to_string(number_); }
+  // Whether its last process has ended by a power cut.
+  bool hasLostPower() const { return hasLostPower_; }
+  // The longest that a job of its process has taken, or is taking.
+  Duration longestJob() const;
   ServerId lastId() const { return id_; }
   const char* budgetInUse() const { return isUp() ? process_->node->budgetInUse() : nullptr; }
   bool hasReported(std::string_view words) const { return reports_.contains(words); }
@@ -101,6 +115,7 @@ class SimulatedMember final : private Host, private Endpoint {
   bool mayDiffer = false;  // whether its state may diverge
   bool mayRot = false;     // whether it may stop for a corrupt state
   std::function<bool(const Status&)> hasCauseToStop = [this](const Status&) { return mayStop; };
+  std::vector<Judge*> judges = {};
   std::function<void()> onDown = [] {};
   std::function<void(const Effects&, const Server&)> onStep = [](const Effects&, const Server&) {};
   // These see the bytes of its connections. They may change them; `onSend` gets whole frames.
@@ -119,6 +134,8 @@ class SimulatedMember final : private Host, private Endpoint {
   Node* runningNode() const { return isUp() ? process_->node.get() : nullptr; }
   // Schedules an event for the current process. A pause delays it, and a crash drops it.
   void post(Time time, std::function<void()> event);
+  // Shows the judges a command or a read that has failed.
+  void noteFailure(const Error& error, Time deadline) const;
   // Schedules a turn. Requires that it is up.
   void wake() { turnAt(timeline_.now() + timeline_.upTo(200us)); }
 
@@ -131,6 +148,7 @@ class SimulatedMember final : private Host, private Endpoint {
     std::deque<Job> waiting = {};
     std::deque<std::function<void()>> done = {};
     Time stalledUntil = {};
+    std::deque<Time> givenAt = {};  // of `done`, then of `waiting`
   };
   struct CallDeadline {
     Time deadline;
@@ -147,6 +165,7 @@ class SimulatedMember final : private Host, private Endpoint {
     Time nextTurn = Time::max();
     std::uint32_t idleTurns = 0;  // in a row, that have not moved the deadline past the present
     WholeEntries entries = {};
+    Duration longestJob = {};  // of those that have ended
     bool hasStepped = false;
     bool isStopping = false;
     bool knowsItIsWrong = false;
@@ -188,7 +207,8 @@ class SimulatedMember final : private Host, private Endpoint {
   void refused(LinkId link) override { process_->node->refused(link); }
   void closed(LinkId link, const std::string& why) override;
 
-  std::unique_ptr<machine::Machine> newMachine();
+  Result<> open();
+  void showPackets(std::string_view bytes);
   template <class M>
   std::unique_ptr<machine::Machine> newMachineOf();
   void drawLease(Random& random);
@@ -219,9 +239,14 @@ class SimulatedMember final : private Host, private Endpoint {
   ServerId id_ = 0;  // the last server's id
   bool hasStartedServer_ = false;
   Time pausedUntil_ = {};
+  Time suspendedUntil_ = {};
+  Duration slept_ = {};  // by then, in this process
   Time busyUntil_ = {};  // the member's own clock is there already
   Crash nextCrash_ = Crash::PowerCut;
   std::optional<PlannedCrash> plannedCrash_ = {};
+  std::optional<StoreCall> fatalCall_ = {};
+  std::optional<StoreFile> storeAtKill_ = {};  // the rest of that turn must leave no trace
+  bool hasLostPower_ = false;
   Status lastStatus_ = {};
   std::string reports_ = {};
   std::vector<Event> events_ = {};

@@ -14,6 +14,8 @@ Callback<T> SimulatedMember::trackCall(Time deadline, Callback<T> callback) {
     if (!due) return timeline_.fail(name() + " runs a callback twice");
     checkInTime(due.mapped());
     if (!result && result.error().message.empty()) timeline_.fail("an error has no sentence");
+    if (!result && std::is_same_v<T, std::string>)
+      noteFailure(result.error(), due.mapped().deadline);
     callback(std::move(result));
     linger();
   };
@@ -30,16 +32,21 @@ Callback<T> SimulatedMember::storeResultIn(FutureResult<T>& answer, Time deadlin
   });
 }
 
+void SimulatedMember::noteFailure(const Error& error, Time deadline) const {
+  const bool isLate = ownTime(std::max(timeline_.now(), busyUntil_)) >= deadline;
+  for (Judge* judge : judges) judge->failed(*this, error, isLate);
+}
+
 void SimulatedMember::checkInTime(const CallDeadline& due) {
   const Duration tolerance = timeline_.skipped() - due.skipped + 10ms;
-  if (timeline_.now() <= std::max(due.deadline, pausedUntil_) + tolerance) return;
+  if (ownTime(timeline_.now()) <= std::max(due.deadline, ownTime(pausedUntil_)) + tolerance) return;
   timeline_.fail(name() + " misses the deadline of a call, " +
                  std::to_string(due.deadline.count() / 1000) + " ms");
 }
 
 FutureResult<std::string> SimulatedMember::call(const ClientRequest& request, Duration timeout,
                                                 const std::function<void()>& then) {
-  const Time deadline = timeline_.now() + timeout;
+  const Time deadline = ownTime(timeline_.now() + timeout);
   const std::uint64_t call = checks_.called(number_ << 16 | incarnation_, request);
   auto answer = std::make_shared<std::optional<Result<std::string>>>();
   auto done =
@@ -67,7 +74,7 @@ FutureResult<std::string> SimulatedMember::call(const ClientRequest& request, Du
 
 void SimulatedMember::callUnchecked(const ClientRequest& request, Duration timeout,
                                     Callback<std::string> then) {
-  const Time deadline = timeline_.now() + timeout;
+  const Time deadline = ownTime(timeline_.now() + timeout);
   auto done = trackCall<std::string>(deadline, std::move(then));
   if (request.kind != ClientRequest::Kind::Read)
     return process_->node->propose(request.command(0), deadline, std::move(done));
@@ -83,14 +90,14 @@ void SimulatedMember::useNode(const std::function<void(Node&)>& use) {
 }
 
 FutureResult<ServerId> SimulatedMember::add(const std::string& address, Duration timeout) {
-  const Time deadline = timeline_.now() + timeout;
+  const Time deadline = ownTime(timeline_.now() + timeout);
   FutureResult<ServerId> answer;
   process_->node->add(address, deadline, storeResultIn(answer, deadline, "add " + address));
   return answer;
 }
 
 FutureResult<void> SimulatedMember::remove(ServerId id, Duration timeout) {
-  const Time deadline = timeline_.now() + timeout;
+  const Time deadline = ownTime(timeline_.now() + timeout);
   FutureResult<void> answer;
   process_->node->remove(id, deadline,
                          storeResultIn(answer, deadline, "remove " + std::to_string(id.value)));
@@ -98,7 +105,7 @@ FutureResult<void> SimulatedMember::remove(ServerId id, Duration timeout) {
 }
 
 FutureResult<ServerId> SimulatedMember::transfer(std::optional<ServerId> to, Duration timeout) {
-  const Time deadline = timeline_.now() + timeout;
+  const Time deadline = ownTime(timeline_.now() + timeout);
   const std::string what = "transfer to " + (to ? std::to_string(to->value) : "any");
   FutureResult<ServerId> answer;
   process_->node->transfer(to, deadline, storeResultIn(answer, deadline, what));
@@ -106,14 +113,14 @@ FutureResult<ServerId> SimulatedMember::transfer(std::optional<ServerId> to, Dur
 }
 
 FutureResult<void> SimulatedMember::setTime(Duration timeout) {
-  const Time deadline = timeline_.now() + timeout;
+  const Time deadline = ownTime(timeline_.now() + timeout);
   FutureResult<void> answer;
   process_->node->setTime(deadline, storeResultIn(answer, deadline, "set the time"));
   return answer;
 }
 
 FutureResult<Index> SimulatedMember::snapshot(Duration timeout) {
-  const Time deadline = timeline_.now() + timeout;
+  const Time deadline = ownTime(timeline_.now() + timeout);
   FutureResult<Index> answer;
   process_->node->snapshot(deadline, storeResultIn(answer, deadline, "save a snapshot"));
   return answer;

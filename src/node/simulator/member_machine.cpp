@@ -36,6 +36,13 @@ std::unique_ptr<machine::Machine> SimulatedMember::newMachineOf() {
 }
 
 std::unique_ptr<machine::Machine> SimulatedMember::newMachine() {
+  store.onCall = [this](StoreCall call) {
+    if (call != fatalCall_ || storeAtKill_ || !isUp()) return;
+    timeline_.note(name() + " dies in a call of its store");
+    ++timeline_.counters["kills in a store"];
+    storeAtKill_ = store;
+    crashAfter(0, Crash::Kill);
+  };
   if (!hasDigest) return newMachineOf<StoreWithoutDigest>();
   return timeline_.oneIn(2) ? newMachineOf<Store>() : newMachineOf<FreezingStore>();
 }

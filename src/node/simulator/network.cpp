@@ -125,6 +125,7 @@ bool Network::hasUnsent(const Endpoint& from, LinkId link) const {
 }
 
 void Network::hold(std::uint32_t from, std::uint32_t to, Duration duration) {
+  timeline_.disturb(duration);
   Time& until = held_[{from, to}];
   until = std::max(until, timeline_.now() + duration);
 }
@@ -145,6 +146,7 @@ void Network::breakOne() {
 }
 
 void Network::reset(std::uint32_t member, Duration refusing) {
+  timeline_.disturb(refusing);
   refusingUntil_[member] = timeline_.now() + refusing;
   for (const auto& [name, each] : open_) {
     if (name.first != member || !each.connection->address.empty()) continue;

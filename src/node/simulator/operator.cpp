@@ -25,9 +25,9 @@ Settings drawOperatorsSettings(Random random) {
 }  // namespace
 
 Operator::Operator(std::uint64_t seed)
-    : cluster_(seed, 0, drawOperatorsSettings(Random::stream(seed, 2, 0))) {
-  timeline_.note(words("seed ", seed));
-  if (Random::stream(seed, 9, 0).below(4) == 0) cluster_.drawLeases();
+    : cluster_(seed, 0, drawOperatorsSettings(Random::stream(seed, 2, 0))),
+      swarm_(cluster_, seed, Profile::Operator) {
+  swarm_.causes.onMixUp();
   while (pool_.size() < addressesInPool) pool_.push_back(cluster_.newAddress());
   constexpr std::array sizes{1, 2, 3, 3, 3, 3, 3, 5};
   configurations_[0].list.assign(pool_.begin(), pool_.begin() + timeline_.oneOf(sizes));
@@ -38,25 +38,17 @@ Operator::Operator(std::uint64_t seed)
     configuration.password = timeline_.oneOf(passwords);
     for (const std::string& address : configuration.list) newVolume(side, address);
   }
-  constexpr std::array weights{0, 0, 1, 2, 6};
-  for (const auto take :
-       {&Operator::stop, &Operator::start, &Operator::copy, &Operator::putBack, &Operator::wipe,
-        &Operator::deleteFile, &Operator::move, &Operator::startElsewhere, &Operator::changeList,
-        &Operator::changePassword, &Operator::remove, &Operator::recover}) {
-    steps_.insert(steps_.end(), timeline_.oneOf(weights), take);
-  }
-  steps_.insert(steps_.end(), {&Operator::stop, &Operator::copy, &Operator::putBack});
-  oddStarts_ = timeline_.oneOf(weights);
+  constexpr std::array weights{1, 2, 6};
+  for (const Step& step : swarm_.actionsOf<Volume&>(*this))
+    steps_.insert(steps_.end(), timeline_.oneOf(weights), step);
+  if (swarm_.has("odd starts")) oddStarts_ = timeline_.oneOf(weights);
 }
 
 void Operator::play() {
   keepCalling();
   for (Volume* volume : volumesOf(Side::Production)) start(*volume);
   wait(2s);
-  if (timeline_.oneIn(16)) restoreAllButOne();
-  if (timeline_.oneIn(8)) revertOneVolume();
-  if (timeline_.oneIn(16)) cloneMajority();
-  if (timeline_.oneIn(16)) loseSite();
+  for (const auto& sequence : swarm_.actionsOf(*this)) sequence();
   for (std::uint64_t left = 3 + timeline_.random.below(14); left > 0 && !isOver(); --left) {
     takeRandomStep();
     wait(timeline_.upTo(timeline_.oneIn(2) ? 300ms : 2s));
@@ -70,12 +62,12 @@ void Operator::wait(Duration duration) {
 
 // A step is for one member, or for all of a side. Mostly the operator starts those afterwards.
 void Operator::takeRandomStep() {
-  const auto take = timeline_.oneOf(steps_);
+  const Step& take = timeline_.oneOf(steps_);
   std::vector<Volume*> chosen = volumesOf(timeline_.oneIn(4) ? Side::Staging : Side::Production);
   if (chosen.empty()) return;
   if (!timeline_.oneIn(3)) chosen = {timeline_.oneOf(chosen)};
-  for (Volume* volume : chosen) (this->*take)(*volume);
-  if (timeline_.oneIn(take == &Operator::stop ? 2 : 5)) return;
+  for (Volume* volume : chosen) take(*volume);
+  if (timeline_.oneIn(std::exchange(isStopMeant_, false) ? 2 : 5)) return;
   for (Volume* volume : chosen) {
     start(*volume);
     if (timeline_.oneIn(4)) wait(timeline_.upTo(1500ms));
@@ -109,6 +101,8 @@ Volume& Operator::newVolume(Side side, const std::string& address) {
   // The judge makes these checks, since it can tell the clusters apart.
   member.isChecked = false;
   member.mayStop = true;
+  // Directories change members, so all run one program.
+  member.keepsState = cluster_.members.front().keepsState;
   return volumes_.emplace_back(Volume{member, {side}});
 }
 
@@ -168,24 +162,27 @@ const Operator::Copy& Operator::takeCopy(Volume& volume) {
   judge_.noteAdmission(volume);
   timeline_.note(words(volume.member.name(), "'s directory becomes copy ", copies_.size()));
   volume.lineage.isCopied = true;
-  copies_.push_back({&volume, volume.member.folder.files(), volume.lineage});
+  copies_.push_back({&volume, volume.member.folder.files(), volume.lineage, volume.member.store});
   return copies_.back();
 }
 
 void Operator::overwrite(Volume& volume, const Copy& copy) {
   wipe(volume);
-  for (const auto& [name, bytes] : copy.files) volume.member.folder.put(name, bytes);
+  wal::MemoryFolder& folder = volume.member.folder;
+  for (const auto& [name, bytes] : copy.files)
+    swarm_.has("unsynced copies") ? folder.putUnsynced(name, bytes) : folder.put(name, bytes);
+  volume.member.store = copy.store;
+  if (copy.lineage.lacksFile) swarm_.causes.onDamage(volume.member);
   volume.lineage = copy.lineage;
   volume.lineage.hasGivenId = true;
   volume.lineage.directory = ++directories_;
   timeline_.note(words(volume.member.name(), " gets copy ", &copy - copies_.data()));
 }
 
-bool Operator::tryToRecover(Volume& volume) {
+bool Operator::tryToRecover(Volume& volume, bool mustRetire) {
   stop(volume);
-  Contents contents;
-  machine::MachineOf<Store> machine([&] { return Store(1, contents, [](const Applied&) {}); });
-  wal::Result<Survivor> survivor = readSurvivor(volume.member.folder, machine);
+  const auto machine = volume.member.newMachine();
+  wal::Result<Survivor> survivor = readSurvivor(volume.member.folder, *machine);
   if (!survivor) {
     const bool hasPromisedEntries = volume.lineage.promises.entries.size() > 1;
     if (hasPromisedEntries || survivor.error().isDamage())
@@ -193,7 +190,7 @@ bool Operator::tryToRecover(Volume& volume) {
     return false;
   }
   const Roster old = survivor->roster;
-  const bool retires = old.cluster != 0 && timeline_.oneIn(2);
+  const bool retires = old.cluster != 0 && (mustRetire || timeline_.oneIn(2));
   if (retires) wait(1s);  // after a power cut, the survivor still seems to answer for a moment
   const auto done = (retires ? recoverAndRetire : recoverAlone)(
       volume.member.folder, std::move(*survivor), timeline_.random.next());
@@ -220,6 +217,11 @@ void Operator::stop(Volume& volume) {
   if (!member.isUp()) return;
   if (!isOver()) timeline_.fail(member.name() + " does not stop");
   member.crash(Crash::Kill);
+}
+
+void Operator::stopForLong(Volume& volume) {
+  stop(volume);
+  isStopMeant_ = true;
 }
 
 // A member that is already up restarts with the new settings.
@@ -263,6 +265,7 @@ void Operator::wipe(Volume& volume) {
   stop(volume);
   timeline_.note(volume.member.name() + " is wiped");
   for (const auto& [name, bytes] : volume.member.folder.files()) volume.member.folder.erase(name);
+  volume.member.store.commits = {Contents()};
   volume.lineage = {volume.lineage.side};
 }
 
@@ -275,6 +278,7 @@ void Operator::deleteFile(Volume& volume) {
   timeline_.note(words(volume.member.name(), " loses ", name));
   volume.member.folder.erase(name);
   volume.lineage.lacksFile = true;
+  swarm_.causes.onDamage(volume.member);
   ++timeline_.counters["files deleted"];
 }
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "node/simulator/cluster.h"
 #include "node/simulator/operator_judge.h"
+#include "node/simulator/swarm.h"
 
 namespace raft::node::simulator {
 
@@ -22,6 +22,7 @@ class Operator {
   const Timeline& timeline() const { return timeline_; }
 
  private:
+  friend struct Rows;
   // What the operator gives a member at its start.
   struct Configuration {
     std::vector<std::string> list = {};
@@ -31,8 +32,9 @@ class Operator {
     const Volume* origin;
     std::map<std::string, std::string> files;
     Lineage lineage;
+    StoreFile store;
   };
-  using Step = void (Operator::*)(Volume&);
+  using Step = std::function<void(Volume&)>;
   static constexpr std::uint64_t maxVolumes = 9;
 
   // operator.cpp
@@ -49,9 +51,10 @@ class Operator {
   void launch(Volume& volume);
   const Copy& takeCopy(Volume& volume);
   void overwrite(Volume& volume, const Copy& copy);
-  bool tryToRecover(Volume& volume);
+  bool tryToRecover(Volume& volume, bool mustRetire = false);
   // The steps that the operator draws from.
   void stop(Volume& volume);
+  void stopForLong(Volume& volume);
   void start(Volume& volume);
   void copy(Volume& volume);
   void putBack(Volume& volume);
@@ -69,6 +72,7 @@ class Operator {
   void revertOneVolume();
   void cloneMajority();
   void loseSite();
+  void drill();
 
   // operator_remedies.cpp
   void repair();
@@ -80,6 +84,7 @@ class Operator {
 
   Cluster cluster_;
   Timeline& timeline_ = cluster_.timeline;
+  Swarm swarm_;
   OperatorJudge judge_{timeline_};
   std::vector<std::string> pool_ = {};
   std::array<Configuration, 2> configurations_ = {};  // by Side
@@ -91,6 +96,7 @@ class Operator {
   std::uint64_t oddStarts_ = 0;  // how many of 8 starts lack `bootstrap`
   std::uint64_t passwords_ = 0;
   std::uint64_t directories_ = 0;
+  bool isStopMeant_ = false;  // by the present step
   bool isRepairing_ = false;  // the other side has stopped
 };
 

@@ -12,6 +12,7 @@ constexpr std::string_view takenEntries = "exempt: the operator has taken promis
 constexpr std::string_view secondCluster = "exempt: copies that reach no member form a cluster";
 constexpr std::string_view reusedTerm = "exempt: two histories have used one term";
 constexpr std::string_view wrongList = "exempt: an empty member's list leads to the other cluster";
+constexpr std::string_view aheadOfCopy = "exempt: a member is ahead of a leader from a copy";
 
 constexpr Duration timeToLearn = 1s;  // what the other members store
 
@@ -139,7 +140,20 @@ bool OperatorJudge::hasRivalsEntry(const Process& process, const Leadership& lea
   });
 }
 
-bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) const {
+// Whether a leader of its time lacks one of its entries, which only the operator can have caused:
+// by taking an entry from a member where the two logs part, or by having a term used twice.
+bool OperatorJudge::isAhead(const Process& process) const {
+  const StoredLog& own = process.volume.lineage.entries;
+  return std::ranges::any_of(leaderships_, [&](const Leadership& it) {
+    if (it.leader->key() != process.key() || it.leader->endedAt < process.startedAt) return false;
+    const std::size_t parting = sharedLength(own, it.entries);
+    return parting < own.size() &&
+           (ledger_.wasTaken(process.key(), own, parting) ||
+            ledger_.wasTaken(process.key(), it.entries, parting) || hasRivalsEntry(process, it));
+  });
+}
+
+bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) {
   const auto hasTwin = [&](const Process& one) {
     return one.cluster == process.cluster &&
            std::ranges::any_of(processes_, [&](const Process& it) {
@@ -158,8 +172,10 @@ bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) con
   };
   if (code == Error::Code::Stale && process.hasRetired) return true;
   switch (code) {
-    // A member is also ahead of its cluster if another one runs from an earlier copy.
-    case Error::Code::Stale: return hasTwin(process) || ledger_.isForked(process.key());
+    case Error::Code::Stale:
+      if (hasTwin(process)) return true;
+      if (process.wasAhead) exempt(aheadOfCopy);
+      return process.wasAhead;
     case Error::Code::Duplicate: return hasTwin(process);
     case Error::Code::Replaced:
       // An empty member has no id yet, but a copy may have its identity.

@@ -46,6 +46,7 @@ void OperatorJudge::started(Volume& volume) {
     if (!process.isUp()) return;  // a later start has failed
     noteAdmission(process);
     noteKeptCommits(process);
+    process.wasAhead = isAhead(process);
     process.endedAt = timeline_.now();
     const Status last = process.volume.member.status();
     process.hasRetired = last.problem.contains("has retired");

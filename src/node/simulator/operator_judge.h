@@ -65,6 +65,7 @@ class OperatorJudge {
     Time admittedAt = {};
     bool hasStepped = false;
     bool hasRetired = false;  // the RetirementJudge checks that
+    bool wasAhead = false;    // when it ended
     Term firstLastTerm = 0;   // the log's last term at the start
     const History* history = nullptr;
     Time inHistorySince = {};
@@ -108,7 +109,8 @@ class OperatorJudge {
   void checkReusedTerm(const Process& process, const Leadership& leadership, Index matchIndex);
   void checkLastCopy(const Process& process, std::size_t firstDeleted, const Leadership* sender);
   bool hasRivalsEntry(const Process& process, const Leadership& leadership) const;
-  bool hasCauseToStop(const Process& process, Error::Code code) const;
+  bool isAhead(const Process& process) const;
+  bool hasCauseToStop(const Process& process, Error::Code code);
   void exempt(std::string_view why);
 
   Timeline& timeline_;

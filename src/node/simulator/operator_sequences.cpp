@@ -1,4 +1,6 @@
 // Sequences that lead to the edge of an exemption, and that single steps seldom form.
+#include <algorithm>
+
 #include "node/simulator/operator.h"
 
 namespace raft::node::simulator {
@@ -78,6 +80,23 @@ void Operator::loseSite() {
   wait(timeline_.upTo(2s));
   for (Volume* volume : all) start(*volume);
   wait(2s);
+}
+
+// The operator rehearses a recovery on a copy, while its original is down and the others serve.
+void Operator::drill() {
+  const std::vector<Volume*> all = volumesOf(Side::Production);
+  const auto isUp = [](const Volume* it) { return it->member.isUp(); };
+  if (all.size() < 3 || !std::ranges::all_of(all, isUp) || !isFree(pool_.back())) return;
+  stop(*all[0]);
+  wait(2s);
+  Volume& rehearsal = newVolume(Side::Production, pool_.back());
+  overwrite(rehearsal, takeCopy(*all[0]));
+  if (!tryToRecover(rehearsal, true)) return;
+  rehearsal.member.password = all[0]->member.password;
+  launch(rehearsal);
+  wait(5s);
+  if (!std::all_of(all.begin() + 1, all.end(), isUp)) timeline_.fail("a drill stops production");
+  wipe(rehearsal);
 }
 
 }  // namespace raft::node::simulator

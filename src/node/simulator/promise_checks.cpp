@@ -1,6 +1,5 @@
 #include "node/simulator/promise_checks.h"
 
-#include "node/links/frame.h"
 #include "node/links/protocol.h"
 #include "node/storage/stored.h"
 #include "raft/wire.h"
@@ -8,19 +7,12 @@
 
 namespace raft::node::simulator {
 
-void PromiseChecks::watch(SimulatedMember& member) {
-  member.onSend = [this, &member](std::string_view bytes) {
-    while (!bytes.empty() && !member.folder.isPowerCut()) {
-      const auto body = takeFrame(bytes, maxFrameBytes).value_or(std::nullopt);
-      const std::optional<Packet> packet = wire::valueOf<Packet>(body.value_or(""));
-      if (!packet) return timeline_.fail(member.name() + " sends a broken frame");
-      const auto* rpc = std::get_if<Rpc>(&*packet);
-      if (rpc == nullptr) continue;
-      const Decoded<Envelope> envelope = decodeEnvelope(rpc->envelope);
-      if (!envelope) return timeline_.fail(member.name() + " sends a broken message");
-      sent(member, *envelope);
-    }
-  };
+void PromiseChecks::sent(const SimulatedMember& member, const Packet& packet) {
+  const auto* rpc = std::get_if<Rpc>(&packet);
+  if (rpc == nullptr || !member.isChecked) return;
+  const Decoded<Envelope> envelope = decodeEnvelope(rpc->envelope);
+  if (!envelope) return timeline_.fail(member.name() + " sends a broken message");
+  check(member, *envelope);
 }
 
 wal::Result<PromiseChecks::Synced> PromiseChecks::readSynced(const SimulatedMember& member) {
@@ -37,7 +29,7 @@ wal::Result<PromiseChecks::Synced> PromiseChecks::readSynced(const SimulatedMemb
   return Synced{file->roster.self.id, log->state()};
 }
 
-void PromiseChecks::sent(const SimulatedMember& member, const Envelope& envelope) {
+void PromiseChecks::check(const SimulatedMember& member, const Envelope& envelope) {
   const Message& message = envelope.message;
   if (const auto* append = std::get_if<AppendEntries::Request>(&message)) {
     Index index = append->prevLogIndex;

@@ -10,12 +10,11 @@
 
 namespace raft::node::simulator {
 
-class PromiseChecks {
+class PromiseChecks final : public Judge {
  public:
   explicit PromiseChecks(Timeline& timeline) : timeline_(timeline) {}
 
-  // Takes the member's `onSend`. A violation fails the timeline.
-  void watch(SimulatedMember& member);
+  void sent(const SimulatedMember& member, const Packet& packet) override;
 
  private:
   struct Synced {
@@ -24,7 +23,7 @@ class PromiseChecks {
   };
 
   static wal::Result<Synced> readSynced(const SimulatedMember& member);
-  void sent(const SimulatedMember& member, const Envelope& envelope);
+  void check(const SimulatedMember& member, const Envelope& envelope);
   // What the message promises and the disk lacks. Null if there is nothing.
   const char* lackOf(const Synced& disk, const Envelope& envelope) const;
 

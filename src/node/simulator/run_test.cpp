@@ -12,15 +12,15 @@
 namespace raft::node::simulator::run_test {
 namespace {
 
-TEST(Seeded, NoRunFails) { runChosenSeeds(runSeed); }
+TEST(Seeded, NoRunFails) { runChosenSeeds(runSeed, Profile::Faults); }
 
-TEST(Seeded, NoRunWithAnOperatorFails) { runChosenSeeds(runOperator); }
+TEST(Seeded, NoRunWithAnOperatorFails) { runChosenSeeds(runOperator, Profile::Operator); }
 
-TEST(Seeded, NoRunInASlowEnvironmentFails) { runChosenSeeds(runSlowly); }
+TEST(Seeded, NoRunInASlowEnvironmentFails) { runChosenSeeds(runSlowly, Profile::Slow); }
 
-TEST(Seeded, NoRunDestroysAStore) { runChosenSeeds(runWithStores); }
+TEST(Seeded, NoRunDestroysAStore) { runChosenSeeds(runWithStores, Profile::Stores); }
 
-TEST(Seeded, NoRunBreaksALease) { runChosenSeeds(runWithLeases); }
+TEST(Seeded, NoRunBreaksALease) { runChosenSeeds(runWithLeases, Profile::Leases); }
 
 TEST(Seeded, ARangeHasTwoNumbersInOrder) {
   EXPECT_EQ(seedsIn("7..7"), Seeds(7, 7));
@@ -65,6 +65,7 @@ TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
                                    "calls unknown",
                                    "locks timed",
                                    "leases checked",
+                                   "kills in a store",
                                    "calls over budget",
                                    "calls ended early",
                                    "promises checked",

@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <iostream>
 #include <optional>
+#include <ranges>
 #include <tuple>
 
 #include <gtest/gtest.h>
@@ -47,7 +48,7 @@ Outcome expectSuccess(Runner run, std::uint64_t seed, bool tellsStory) {
   return outcome;
 }
 
-void runSeeds(Runner run, Seeds seeds, int maxFailures) {
+Counters runSeeds(Runner run, Seeds seeds, int maxFailures) {
   const auto [first, last] = seeds;
   Counters all;
   std::uint64_t fingerprint = 0;
@@ -64,6 +65,14 @@ void runSeeds(Runner run, Seeds seeds, int maxFailures) {
   std::cout << words(seed - first + 1, " runs, ", failures, " failed, fingerprint ", fingerprint,
                      "\n");
   if (seed != last) std::cout << words("Seeds ", seed + 1, "..", last, " have not run.\n");
+  return all;
+}
+
+void expectEachRow(Profile profile, const Counters& counters) {
+  for (const Row& row : Rows::all()) {
+    const bool isMeant = row.percent.at(std::to_underlying(profile)) != 0;
+    EXPECT_TRUE(!isMeant || counters.contains(row.name)) << "no seed reaches the row " << row.name;
+  }
 }
 
 }  // namespace
@@ -77,16 +86,35 @@ std::optional<Seeds> seedsIn(std::string_view text) {
   return Seeds(*first, *last);
 }
 
-void runChosenSeeds(Runner run, std::uint64_t usual) {
+void runChosenSeeds(Runner run, Profile profile, std::uint64_t usual) {
   const char* one = std::getenv("RAFTLAB_SEED");     // NOLINT(concurrency-mt-unsafe)
   const char* range = std::getenv("RAFTLAB_SEEDS");  // NOLINT(concurrency-mt-unsafe)
+  const char* rows = std::getenv("RAFTLAB_ROWS");    // NOLINT(concurrency-mt-unsafe)
+  for (const auto part : std::views::split(std::string_view(rows == nullptr ? "" : rows), ',')) {
+    const std::string name(part.begin(), part.end());
+    ASSERT_TRUE(Rows::has(name)) << "RAFTLAB_ROWS has '" << name
+                                 << "': expected a name from src/node/simulator/rows.cpp";
+    Rows::forced.insert(name);
+  }
   if (one != nullptr) {
-    if (const auto seed = seedIn(one)) return runSeeds(run, {*seed, *seed}, 1);
+    if (const auto seed = seedIn(one)) return void(runSeeds(run, {*seed, *seed}, 1));
     FAIL() << "RAFTLAB_SEED is '" << one << "': expected a number such as 17";
   }
-  if (range == nullptr) return runSeeds(run, {1, scaled(usual)}, 1);
-  if (const auto seeds = seedsIn(range)) return runSeeds(run, *seeds, 5);
-  FAIL() << "RAFTLAB_SEEDS is '" << range << "': expected a rising range such as 1..500";
+  if (range != nullptr) {
+    if (const auto seeds = seedsIn(range)) return void(runSeeds(run, *seeds, 5));
+    FAIL() << "RAFTLAB_SEEDS is '" << range << "': expected a rising range such as 1..500";
+  }
+  const Counters counters = runSeeds(run, {1, scaled(usual)}, 1);
+  if (scaled(usual) >= usual && !testing::Test::HasFailure()) expectEachRow(profile, counters);
+}
+
+bool findsWith(Runner run, std::initializer_list<std::string> rows, std::string_view failure) {
+  Rows::forced = rows;
+  bool isFound = false;
+  for (std::uint64_t seed = 1; seed <= 1000 && !isFound; ++seed)
+    isFound = run(seed).failure.contains(failure);
+  Rows::forced.clear();
+  return isFound;
 }
 
 }  // namespace raft::node::simulator

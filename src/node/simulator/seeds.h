@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/simulator/run.h"
+#include "node/simulator/swarm.h"
 
 namespace raft::node::simulator {
 
@@ -17,6 +18,10 @@ std::optional<Seeds> seedsIn(std::string_view text);
 
 // RAFTLAB_SEED repeats one seed, and prints its story. Without it, RAFTLAB_SEEDS=FIRST..LAST runs
 // those seeds, until five have failed. Without both, it runs the `usual` number, by RAFTLAB_EFFORT.
-void runChosenSeeds(Runner run, std::uint64_t usual = 250);
+// Those must reach each row of the profile. RAFTLAB_ROWS=NAME,NAME adds rows to every run.
+void runChosenSeeds(Runner run, Profile profile, std::uint64_t usual = 250);
+
+// Whether one of the first seeds fails with these words, if it has these rows.
+bool findsWith(Runner run, std::initializer_list<std::string> rows, std::string_view failure);
 
 }  // namespace raft::node::simulator

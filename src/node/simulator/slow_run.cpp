@@ -5,6 +5,7 @@
 
 #include "node/simulator/environment.h"
 #include "node/simulator/run.h"
+#include "node/simulator/swarm.h"
 
 namespace raft::node::simulator {
 
@@ -40,9 +41,9 @@ class SlowRun {
  public:
   explicit SlowRun(std::uint64_t seed)
       : cluster_(seed, seed % 4 == 0 ? 5 : 3, drawSlowSettings(Random::stream(seed, 2, 0))),
+        swarm_(cluster_, seed, Profile::Slow),
         environment_(drawEnvironment(Random::stream(seed, 1, 0))) {
     environment_.applyTo(cluster_);
-    timeline_.note(words("seed ", seed));
     timeline_.note(environment_.text());
   }
 
@@ -235,6 +236,7 @@ class SlowRun {
 
   Cluster cluster_;
   Timeline& timeline_ = cluster_.timeline;
+  Swarm swarm_;
   const Environment environment_;
   std::optional<Term> calmTerm_ = {};  // while no fault excuses an election
   std::uint64_t ballastBytes_ = 0;

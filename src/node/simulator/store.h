@@ -77,12 +77,14 @@ struct Contents {
   bool isInTransaction = false;
   // Blanks that begin each snapshot, so that equal states have different bytes.
   std::uint64_t paddingBytes = 0;
+  std::uint64_t stamp = 0;  // unless it is 0, a snapshot has it, and load() skips it
 
   std::string text(MachineVersion version) const {
     RAFT_ASSERT(!isInTransaction, "a store is committed before it is frozen or saved");
     std::string all = words(version, " ", commands, " ", flaw, isRotten ? rottenMark : "");
     for (const std::string& value : values) all += " " + value;
-    return words(std::string(paddingBytes, ' '), all, " ", timeSets, " ", firstState, " ", mark);
+    return words(std::string(paddingBytes, ' '), all, " ", timeSets, " ", firstState,
+                 stamp == 0 ? "" : words(" ", stamp), " ", mark);
   }
   void save(SnapshotSink& sink) const {
     const std::string all = text(sink.version);

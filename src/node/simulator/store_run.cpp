@@ -3,7 +3,7 @@
 // The judge's rule: no member destroys the last copy of any data.
 #include <tuple>
 
-#include "node/simulator/cluster.h"
+#include "node/simulator/nemesis.h"
 #include "node/simulator/run.h"
 
 namespace raft::node::simulator {
@@ -12,18 +12,21 @@ namespace {
 
 class StoreRun {
  public:
-  explicit StoreRun(std::uint64_t seed) : cluster_(seed, seed % 2 == 0 ? 1 : 3) {}
+  explicit StoreRun(std::uint64_t seed)
+      : cluster_(seed, seed % 2 == 0 ? 1 : 3), swarm_(cluster_, seed, Profile::Stores) {}
 
   const Timeline& timeline() const { return timeline_; }
   void play() {
     found();
+    nemesis_.begin(1s);
     for (int step = 0; step < 12 && isGoing(); ++step) {
       write();
       SimulatedMember& member = timeline_.oneOf(cluster_.members);
-      if (member.isUp()) disturb(member);
+      if (member.isAwake()) disturb(member);
       timeline_.run(timeline_.upTo(100ms));
       startAll();
     }
+    timeline_.run(std::max(endOfFaults - timeline_.now(), Duration()));
     for (SimulatedMember& member : cluster_.members) {
       member.store.failsNextSync = false;
       member.crash(Crash::PowerCut);
@@ -37,25 +40,24 @@ class StoreRun {
   }
 
  private:
+  static constexpr Time endOfFaults = 3s;  // of the swarm
+
   bool isGoing() const { return timeline_.failure().empty(); }
 
   void found() {
-    const bool tellsOfData = !timeline_.oneIn(4);
-    cluster_.checks.firstState = timeline_.random.below(2);
+    if (!swarm_.has("bootstrap") && swarm_.has("founders with data"))
+      cluster_.checks.firstState = 1;
     for (SimulatedMember& member : cluster_.members) {
       member.keepsState = true;
       member.store.commits = {{.firstState = cluster_.checks.firstState}};
-      member.store.tellsOfData = tellsOfData;
-      member.store.syncs = tellsOfData && !timeline_.oneIn(4);
-      member.store.loadsAtOnce = timeline_.oneIn(2);
-      member.store.failsNextSync = timeline_.oneIn(5);
+      member.store.failsNextSync = swarm_.has("failed sync of a store") && timeline_.oneIn(5);
     }
     startAll();
   }
 
   void write() {
     SimulatedMember& member = timeline_.oneOf(cluster_.members);
-    for (std::uint64_t left = timeline_.random.below(4); left > 0 && member.isUp(); --left)
+    for (std::uint64_t left = timeline_.random.below(4); left > 0 && member.isAwake(); --left)
       await(member, member.call({.value = words("v", ++values_)}, 2s));
   }
   template <class T>
@@ -69,19 +71,18 @@ class StoreRun {
       case 0: return member.crash(crash);
       case 1: return offerOtherStore(member);
       case 2: member.crashAfter(timeline_.random.below(12), crash, Worker::Machine); break;
-      case 3: member.store.failsNextSync = true; break;
+      case 3: member.store.failsNextSync = swarm_.has("failed sync of a store"); break;
       default: break;
     }
     await(member, member.snapshot(2s));
   }
 
-  // No disk loses what it has synced. So a start fails only if its member has dropped a last copy.
+  // No disk loses what it has synced. So only a passing fault excuses a refusal.
   void startAll() {
     for (SimulatedMember& member : cluster_.members) {
       while (isGoing() && !member.isUp()) {
-        const Result<> started = member.start();
-        if (!started && started.error().code != Error::Code::Stopped)
-          timeline_.fail(member.name() + " has lost its data: " + started.error().message);
+        nemesis_.harmStart(member);
+        if (!member.start()) timeline_.run(50ms);
       }
     }
   }
@@ -104,6 +105,8 @@ class StoreRun {
 
   Cluster cluster_;
   Timeline& timeline_ = cluster_.timeline;
+  Swarm swarm_;
+  Nemesis nemesis_{swarm_, endOfFaults};
   std::uint64_t values_ = 0;
 };
 

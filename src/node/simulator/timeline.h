@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -60,6 +61,13 @@ class Timeline {
     runUntil([] { return false; }, duration);
   }
 
+  // A fault lasts so long from now on.
+  void disturb(Duration duration = {}) {
+    disturbedUntil_ = std::max(disturbedUntil_.value_or(now_), now_ + duration);
+  }
+  // Nothing before the first fault.
+  std::optional<Time> disturbedUntil() const { return disturbedUntil_; }
+
   bool oneIn(std::uint64_t times) { return random.below(times) == 0; }
   Duration upTo(Duration max) { return random.between(0us, max); }
   auto& oneOf(auto& items) { return items[random.below(items.size())]; }
@@ -88,6 +96,7 @@ class Timeline {
  private:
   Time now_ = {};
   Duration skipped_ = {};
+  std::optional<Time> disturbedUntil_ = {};
   std::multimap<Time, std::function<void()>> events_ = {};
   std::string story_ = {};
   std::string failure_ = {};

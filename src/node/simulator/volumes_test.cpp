@@ -87,7 +87,8 @@ TEST_F(Volumes, EachLostVolumeIsReplacedInTurn) {
 }
 
 TEST_F(Volumes, TheOperatorRemovesAMemberThatIsWipedBeforeItsMoveIsRecorded) {
-  Faults faults(cluster, timeline.now(), [](SimulatedMember&) {});
+  Swarm swarm(cluster, 1, Profile::Faults);
+  Faults faults(swarm, timeline.now(), [](SimulatedMember&) {});
   timeline.run(5s);
   SimulatedMember& old = follower();
   old.settings.address = cluster.newAddress();

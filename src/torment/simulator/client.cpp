@@ -144,9 +144,19 @@ linear::Outcome Client::outcomeOf(const RespReply& reply) const {
   const std::string code = reply.errorCode();
   const bool isAborted =
       code == "EXECABORT" && std::ranges::any_of(answer_.replies, &RespReply::isError);
-  if (code == "CLUSTERDOWN" || isAborted || endsConnection(reply)) return linear::Outcome::NotDone;
-  expect(code == "UNKNOWN" || acceptsAnyError, reply);
-  return linear::Outcome::Unknown;
+  if (isAborted || endsConnection(reply)) return linear::Outcome::NotDone;
+  expect(acceptsAnyError || ((code == "CLUSTERDOWN" || code == "UNKNOWN") && hasCauseToFail()),
+         reply);
+  return code == "CLUSTERDOWN" ? linear::Outcome::NotDone : linear::Outcome::Unknown;
+}
+
+// Without a fault, the load alone may use up a short timeout, or leave a member so far behind that
+// a snapshot takes the place of a reply.
+bool Client::hasCauseToFail() const {
+  const Duration timeout = world_.settings.member.timeout;
+  return !world_.swarm.causes.isCalmSince(answer_.call.begin) ||
+         (timeout < 1s && world_.now() >= answer_.call.begin + timeout) ||
+         world_.swarm.causes.hasFetched(world_.servers[server_].member);
 }
 
 void Client::finish(linear::Outcome outcome) {

@@ -69,6 +69,7 @@ class Client {
   void receive(std::string_view bytes);
   void take(const RespReply& reply);
   linear::Outcome outcomeOf(const RespReply& reply) const;
+  bool hasCauseToFail() const;
   void finish(linear::Outcome outcome);
   void scheduleStep();
 

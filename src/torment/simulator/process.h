@@ -45,7 +45,9 @@ class Process final : private serve::Host {
   class LoopTimer;
   class LoopPort;
 
-  Instant now() const override { return Instant(timeline_.now().sinceOrigin()); }
+  Instant now() const override {
+    return Instant(simulated_.ownTime(timeline_.now()).sinceOrigin());
+  }
   redis::Millis wallClock() const override { return wallTime() / 1ms; }
   void post(std::function<void()> work) override;
   std::unique_ptr<Timer> newTimer() override;

@@ -21,9 +21,11 @@ class ProcessMember final : public runtime::Member {
 
   void propose(std::string command, Callback<std::string> done, TimeLimit timeout) override {
     ++openProposals;
-    Callback<std::string> counted = [this, done = std::move(done)](Result<std::string> answer) {
+    Callback<std::string> counted = [this, deadline = deadlineAfter(timeout),
+                                     done = std::move(done)](Result<std::string> answer) {
       --openProposals;
       if (!answer) lastFailedProposal = timeline_.now();
+      if (!answer) simulated_.noteFailure(answer.error(), deadline);
       done(std::move(answer));
     };
     change(&node::Node::propose, std::move(counted), timeout, std::move(command));
@@ -31,10 +33,11 @@ class ProcessMember final : public runtime::Member {
   void read(Reader reader, Callback<> done, TimeLimit timeout) override {
     auto begin = [this, reader = std::move(reader), deadline = deadlineAfter(timeout)](
                      node::Node& node, Callback<> complete) {
-      node.read(deadline, [this, reader, complete = std::move(complete)](const Result<>& ready) {
-        if (ready) reader(*machine);
-        complete(ready);
-      });
+      node.read(deadline,
+                [this, reader, deadline, complete = std::move(complete)](const Result<>& ready) {
+                  ready ? reader(*machine) : simulated_.noteFailure(ready.error(), deadline);
+                  complete(ready);
+                });
     };
     calls.submit(runtime::Effect::Reads, std::move(begin), std::move(done));
   }
@@ -70,7 +73,7 @@ class ProcessMember final : public runtime::Member {
 
  private:
   Time deadlineAfter(TimeLimit timeout) const {
-    return timeline_.now() + timeout.valueOr(timeout_);
+    return simulated_.ownTime(timeline_.now() + timeout.valueOr(timeout_));
   }
 
   template <class T, class Function, class... Arguments>

@@ -22,9 +22,8 @@ bool RewindJudge::mustHave(const SimulatedMember& member, Index index) const {
 }
 
 void RewindJudge::check(const SimulatedMember& member) {
-  wal::MemoryFolder copy;
-  for (const auto& [name, bytes] : member.folder.files()) copy.put(name, bytes);
-  const Index committed = checkAt(member, copy, {}, true);
+  const Index stored = commits_[member.number()].stored;
+  const Index committed = std::max(stored, checkAt(member, {}, stored != Index{0}));
   const auto count = std::distance(states_.begin(), states_.upper_bound(committed));
   if (count == 0) return;
   const auto place = timeline_.random.below(static_cast<std::uint64_t>(count));
@@ -32,16 +31,31 @@ void RewindJudge::check(const SimulatedMember& member) {
   const bool mustReach = mustHave(member, index);
   if (mustReach && index < member.status().snapshotIndex)
     ++timeline_.counters["rewinds behind a snapshot"];
-  checkAt(member, copy, {.index = index}, mustReach);
-  checkAt(member, copy, {.time = (state.time + 1) * 1ms}, mustReach);
+  checkAt(member, {.index = index}, mustReach);
+  checkAt(member, {.time = (state.time + 1) * 1ms}, mustReach);
 }
 
-// Returns the last entry that the folder knows as committed.
-Index RewindJudge::checkAt(const SimulatedMember& member, wal::Folder& copy,
-                           const node::RewindTarget& target, bool mustReach) {
+void RewindJudge::checkIdle(const SimulatedMember& member) {
+  const Index stored = commits_[member.number()].stored;
+  timeline_.run(1s);
+  if (checkAt(member, {}, true) < stored)
+    timeline_.fail(node::words("a rewind of ", member.name(), " doubts the old commit ", stored));
+}
+
+void RewindJudge::stepped(const SimulatedMember& member, const Effects&, const Server& server) {
+  Commits& commits = commits_[member.number()];
+  commits.known = std::max(commits.known, server.commitIndex);
+  commits.stored = std::max(commits.stored, std::min(server.commitIndex, server.durableIndex));
+}
+
+// Returns the last entry that the rewind calls committed.
+Index RewindJudge::checkAt(const SimulatedMember& member, const node::RewindTarget& target,
+                           bool mustReach) {
   const auto fail = [&](const auto&... why) {
     timeline_.fail(node::words("a rewind of ", member.name(), " ", why...));
   };
+  wal::MemoryFolder copy;
+  for (const auto& [name, bytes] : member.folder.files()) copy.put(name, bytes);
   machine::MachineOf<redis::Store> machine;
   const auto found = node::rewind(copy, machine, target);
   if (!found) {
@@ -51,13 +65,17 @@ Index RewindJudge::checkAt(const SimulatedMember& member, wal::Folder& copy,
   const Index last = found->last;
   if (last != target.index.value_or(last) || found->time > target.time)
     fail("misses its target, at entry ", last);
-  if (last > found->committed) ++timeline_.counters["rewinds with uncommitted entries"];
+  const Commits& truth = commits_[member.number()];
+  if (found->committed > truth.known) fail("calls entry ", found->committed, " committed");
+  if (found->logEnd < truth.stored) fail("misses the committed entry ", truth.stored);
+  const Index committed = std::max(found->committed, truth.stored);
+  if (last > committed) ++timeline_.counters["rewinds with uncommitted entries"];
   const auto there = states_.find(last);
-  if (last > found->committed || there == states_.end()) return found->committed;
+  if (last > committed || there == states_.end()) return found->committed;
   ++timeline_.counters["rewinds"];
   if (there->second.digest != machine.digest()) fail("has a wrong state after entry ", last);
   const auto next = std::next(there);
-  if (!target.index && next != states_.end() && next->first <= found->committed &&
+  if (!target.index && next != states_.end() && next->first <= committed &&
       next->second.time > there->second.time && (next->second.time + 1) * 1ms <= target.time)
     fail("stops early, at entry ", last);
   return found->committed;

@@ -8,7 +8,7 @@
 
 namespace raft::torment::simulator {
 
-class RewindJudge {
+class RewindJudge final : public node::simulator::Judge {
  public:
   // `history` is the servers' setting.
   RewindJudge(Cluster& cluster, Duration history) : cluster_(cluster), history_(history) {}
@@ -17,6 +17,10 @@ class RewindJudge {
   void observe(const SimulatedMember& member, Index applied, const redis::Store& store);
   // Rewinds a copy of its folder, whether it runs or not.
   void check(const SimulatedMember& member);
+  // After the faults: lets a second pass, in which the folder must learn of all commits so far.
+  void checkIdle(const SimulatedMember& member);
+  void stepped(const SimulatedMember& member, const Effects& effects,
+               const Server& server) override;
 
  private:
   struct State {
@@ -24,14 +28,20 @@ class RewindJudge {
     redis::Millis time;
   };
 
-  Index checkAt(const SimulatedMember& member, wal::Folder& copy, const node::RewindTarget& target,
-                bool mustReach);
+  // The highest of all of a member's steps, which the judges of Raft have checked.
+  struct Commits {
+    Index known = 0;
+    Index stored = 0;  // known, and durable at that member
+  };
+
+  Index checkAt(const SimulatedMember& member, const node::RewindTarget& target, bool mustReach);
   bool mustHave(const SimulatedMember& member, Index index) const;
 
   Cluster& cluster_;
   Timeline& timeline_ = cluster_.timeline;
   const Duration history_;
   std::map<Index, State> states_ = {};
+  std::map<std::uint32_t, Commits> commits_ = {};
 };
 
 }  // namespace raft::torment::simulator

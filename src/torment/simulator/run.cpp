@@ -14,10 +14,14 @@ using Workloads = std::vector<std::unique_ptr<Workload>>;
 Workloads drawWorkloads(World& world) {
   using Make = std::unique_ptr<Workload> (*)(World&);
   Workloads workloads;
-  for (const Make make : world.someOf<Make>(
-           {objectWorkload, queueWorkload, messageWorkload, bulkWorkload, userWorkload})) {
-    workloads.push_back(make(world));
+  for (const auto& [row, make] : {std::pair<const char*, Make>{"queue workload", queueWorkload},
+                                  {"message workload", messageWorkload},
+                                  {"bulk workload", bulkWorkload},
+                                  {"user workload", userWorkload}}) {
+    if (world.swarm.has(row)) workloads.push_back(make(world));
   }
+  if (world.swarm.has("object workload") || workloads.empty())
+    workloads.insert(workloads.begin(), objectWorkload(world));
   return workloads;
 }
 
@@ -25,7 +29,7 @@ Workloads drawCacheWorkloads(World& world) {
   Workloads workloads;
   workloads.push_back(cacheWorkload(world));
   workloads.push_back(queueWorkload(world));
-  if (world.timeline.oneIn(2)) workloads.push_back(objectWorkload(world));
+  if (world.swarm.has("object workload")) workloads.push_back(objectWorkload(world));
   return workloads;
 }
 
@@ -107,15 +111,16 @@ void play(World& world, Workloads (*draw)(World&)) {
   demandWholeBudgets(world);
   forEachWorkload(&Workload::judge);
   demandEqualStores(world);
+  if (world.timeline.oneIn(4)) world.rewinds.checkIdle(world.timeline.oneOf(world.servers).member);
   demandCleanStops(world);
 }
 
 }  // namespace
 
 node::simulator::Outcome runServer(std::uint64_t seed) {
-  if (Random::stream(seed, 5, 0).below(6) == 0) return runCache(seed, redis::latestVersion);
   World world(seed);
-  return node::simulator::outcomeOf(world.timeline, [&] { play(world, drawWorkloads); });
+  const auto draw = world.swarm.has("cache workload") ? drawCacheWorkloads : drawWorkloads;
+  return node::simulator::outcomeOf(world.timeline, [&] { play(world, draw); });
 }
 
 node::simulator::Outcome runCache(std::uint64_t seed, MachineVersion version) {

@@ -12,16 +12,13 @@
 namespace raft::torment::simulator::run_test {
 namespace {
 
-TEST(Seeded, NoRunOfTheServerFails) { node::simulator::runChosenSeeds(runServer, 300); }
+TEST(Seeded, NoRunOfTheServerFails) {
+  node::simulator::runChosenSeeds(runServer, node::simulator::Profile::Server, 300);
+}
 
 TEST(Seeded, RunsOfTheServerContainWhatTheyAreMeantToTest) {
-  std::vector<std::string> lacking{"kills",
-                                   "power cuts",
-                                   "crashes in a job of the log",
+  std::vector<std::string> lacking{"crashes in a job of the log",
                                    "clean stops under load",
-                                   "pauses",
-                                   "partitions",
-                                   "stalls",
                                    "transfers",
                                    "snapshots on request",
                                    "snapshots fetched",
@@ -82,6 +79,12 @@ TEST(Seeded, RunsWithACacheFindEachFaultOfVersion4) {
     std::erase_if(lacking, [&](const char* words) { return failure.contains(words); });
   }
   EXPECT_THAT(lacking, testing::IsEmpty());
+}
+
+// As those of node/simulator/swarm_test.cpp.
+TEST(OpenFault, AWrongClockDeletesTheHistory) {
+  EXPECT_TRUE(node::simulator::findsWith(runServer, {"history", "boot with a clock ahead"},
+                                         "does not reach back"));
 }
 
 // The unacknowledged reply to a client that has vanished keeps the member from stopping at once.

@@ -23,14 +23,14 @@ node::Settings drawNodeSettings(Random random) {
           .reserveBytes = 0};
 }
 
-serve::ServerSettings drawServerSettings(Random random) {
+serve::ServerSettings drawServerSettings(Random random, Duration history) {
   serve::ServerSettings settings;
   settings.member.timeout = 300ms * (1 << random.below(5));
   if (random.below(4) == 0) settings.maxClients = 5 + random.below(4);  // subscribers keep four
   if (random.below(4) == 0) settings.idleTimeout = 1s;
   if (random.below(2) == 0)
     settings.budgets.maxOpenWriteBytes = std::uint64_t{256} << random.below(4);
-  if (random.below(2) == 0) settings.history = 500ms * (1 << random.below(7));
+  settings.history = history;
   if (random.below(3) == 0) return settings;
   settings.limits.requestBytes = settings.limits.replyBytes = std::uint64_t{4096}
                                                               << random.below(2);
@@ -49,19 +49,21 @@ Socket::Path drawPath(Random random) {
 World::World(std::uint64_t seed)
     : cluster(seed, drawFounders(Random::stream(seed, 1, 0)),
               drawNodeSettings(Random::stream(seed, 2, 0))),
-      settings(drawServerSettings(Random::stream(seed, 3, 0))),
+      swarm(cluster, seed, node::simulator::Profile::Server),
+      settings(drawServerSettings(Random::stream(seed, 3, 0),
+                                  cluster.members.front().serviceSettings.history)),
       path(drawPath(Random::stream(seed, 4, 0))) {
   constexpr std::array latencies{300us, 3000us, 15'000us};
   cluster.network.latency = timeline.oneOf(latencies);
-  if (Random::stream(seed, 9, 0).below(4) == 0) cluster.drawLeases();
-  timeline.note(node::words("seed ", seed, ": --timeout ", settings.member.timeout / 1ms,
-                            "ms --max-clients ", settings.maxClients, " --max-reply ",
-                            settings.limits.replyBytes,
+  swarm.excuses.makeMachine = [] { return std::make_unique<machine::MachineOf<redis::Store>>(); };
+  timeline.note(node::words("--timeout ", settings.member.timeout / 1ms, "ms --max-clients ",
+                            settings.maxClients, " --max-reply ", settings.limits.replyBytes,
                             ". The judges call m1 A, m2 B, and so on."));
   for (SimulatedMember& member : cluster.members) {
     servers.push_back({member});
     SimulatedServer& server = servers.back();
     member.knownVersion = redis::latestVersion;
+    member.judges.push_back(&rewinds);
     member.onDown = [this, &server] { onDown(server); };
     timeline.after(0s, [this, &server] { start(server); });
   }
@@ -83,15 +85,13 @@ void World::start(SimulatedServer& server) {
     if (const redis::Store* store = server.process->store())
       rewinds.observe(server.member, server.member.status().lastApplied, *store);
   };
-  const Result<> started = server.member.start();
-  if (started) server.process->onStarted();
-  if (!started && started.error().code != Error::Code::Stopped)
-    timeline.fail(started.error().message);
+  if (nemesis) nemesis->harmStart(server.member);
+  if (server.member.start()) server.process->onStarted();
 }
 
 void World::onDown(SimulatedServer& server) {
   if (!isOver() && server.member.status().isStopped) ++timeline.counters["clean stops under load"];
-  server.process->end(std::exchange(server.nextCrash, Crash::Kill) == Crash::PowerCut);
+  server.process->end(server.member.hasLostPower());
   server.process.reset();
   if (end != Time::max()) rewinds.check(server.member);
   const Duration longest = timeline.oneIn(2) ? 50ms : 1500ms;

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "node/simulator/nemesis.h"
 #include "torment/simulator/client.h"
 #include "torment/simulator/process.h"
 #include "torment/simulator/rewind_judge.h"
@@ -18,7 +19,6 @@ using node::simulator::Crash;
 struct SimulatedServer {
   SimulatedMember& member;
   std::unique_ptr<Process> process = {};  // null while it is down
-  Crash nextCrash = Crash::Kill;          // decides what its clients notice
 };
 
 class World {
@@ -53,6 +53,8 @@ class World {
 
   Cluster cluster;
   Timeline& timeline = cluster.timeline;
+  node::simulator::Swarm swarm;
+  std::optional<node::simulator::Nemesis> nemesis = {};  // once the load has begun
   const serve::ServerSettings settings;
   const Socket::Path path;
   RewindJudge rewinds{cluster, settings.history};

@@ -1,0 +1,51 @@
+// Judges needless harm: each alarm, failed call and copy of a store needs a cause that the run has
+// really given. It reads the causes from the simulated machines, and never from the node.
+#pragma once
+#include <cstdint>
+#include <map>
+
+#include "node/simulator/cluster.h"
+
+namespace raft::node::simulator {
+
+class CauseJudge final : public Judge {
+ public:
+  explicit CauseJudge(Cluster& cluster) : cluster_(cluster) {}
+
+  // The operator has copied, emptied or moved a directory, or has given a wrong list.
+  void onMixUp() { hasMixUp_ = true; }
+  // The operator or a fault has deleted or changed a file of that member.
+  void onDamage(const SimulatedMember& member) { given_[member.number()].damage = true; }
+  // Whether all members run, and have had the time to get over the last fault before `time`.
+  bool isCalmSince(Time time) const;
+  bool hasFetched(const SimulatedMember& member) { return look(member).fetch; }
+
+  void beforeStart(SimulatedMember& member) override;
+  void beforeTurn(const SimulatedMember& member) override;
+  void reported(const SimulatedMember& member, const Event& event) override;
+  void failed(const SimulatedMember& member, const Error& error, bool isLate) override;
+
+  // The node rewrites a store after any crash around its sync, so this goes with the row of that
+  // open fault.
+  bool judgesRewrites = false;
+
+ private:
+  // What has happened to a member.
+  struct Given {
+    bool damage = false;
+    bool wrongClock = false;
+    bool fullDisk = false;
+    bool fetch = false;
+  };
+
+  Given& look(const SimulatedMember& member);
+  bool anyHas(bool Given::* cause);
+  bool hasCause(const SimulatedMember& member, Error::Code code);
+
+  Cluster& cluster_;
+  Timeline& timeline_ = cluster_.timeline;
+  std::map<std::uint32_t, Given> given_ = {};
+  bool hasMixUp_ = false;
+};
+
+}  // namespace raft::node::simulator

@@ -1,0 +1,99 @@
+// What the settings among the rows do to a new member: see Row::Setting.
+#pragma once
+#include <array>
+#include <utility>
+
+#include "node/simulator/cluster.h"
+
+namespace raft::node::simulator::setting {
+
+inline void password(Cluster&, SimulatedMember& member, Random) { member.password = "password"; }
+
+inline void bootstrap(Cluster&, SimulatedMember& member, Random) {
+  member.settings.bootstrap = std::exchange(member.settings.cluster, {});
+}
+
+// Most starts get lease reads and a drifting clock.
+inline void leases(Cluster&, SimulatedMember& member, Random random) {
+  member.leaseDraws = Random::stream(random.next(), 1, member.number());
+}
+
+inline void history(Cluster&, SimulatedMember& member, Random random) {
+  member.serviceSettings.history = 500ms * (1 << random.below(7));
+}
+
+inline void quick(Cluster&, SimulatedMember& member, Random) {
+  member.serviceSettings.isQuick = [](std::string_view) { return true; };
+}
+
+inline void watchers(Cluster&, SimulatedMember& member, Random) {
+  member.serviceSettings.hasWatchers = [] { return true; };
+}
+
+// Each limit is small in some runs only, since a small one keeps the next from being reached.
+inline void budgets(Cluster&, SimulatedMember& member, Random random) {
+  Budgets& budgets = member.serviceSettings.budgets;
+  const std::uint64_t share = 1 + random.below(3);
+  const auto shrink = [&](auto& limit, std::uint32_t least) {
+    if (random.below(4) < share) limit = least << random.below(3);
+  };
+  shrink(budgets.waitingBytes, 500);
+  shrink(budgets.pendingReads, 2);
+  shrink(budgets.pendingReadIndexes, 1);
+  shrink(budgets.snapshotRequests, 1);
+  shrink(budgets.timeRequests, 1);
+  shrink(budgets.batchBytes, 150);
+  shrink(budgets.forwardedBytesInFlight, 100);
+  shrink(budgets.appendsInFlight, 1);
+  shrink(budgets.appendBytesInFlight, 200);
+  shrink(budgets.appendBytes, 100);
+  shrink(budgets.blocksInFlight, 1);
+  shrink(budgets.pendingBlockReads, static_cast<std::uint32_t>(budgets.blocksInFlight));
+  shrink(budgets.heldMessages, 1);
+  shrink(budgets.strangerLinks, 5);  // a bootstrap needs one for each founder
+  shrink(budgets.linksPerPeer, 2);   // both sides may dial
+  shrink(budgets.keptDigests, 2);
+  shrink(budgets.logWindowBytes, 1);
+  shrink(budgets.unappliedBytes, 50);
+  shrink(budgets.backlogBytes, 1);
+}
+
+inline void logWindow(Cluster&, SimulatedMember& member, Random) {
+  member.serviceSettings.budgets.logWindowBytes = 1;
+}
+
+inline void sectors(Cluster& cluster, SimulatedMember& member, Random) {
+  constexpr std::array sizes{1U, 16U, 512U};
+  member.folder.setSectorBytes(cluster.timeline.oneOf(sizes));
+}
+
+inline void noDigest(Cluster&, SimulatedMember& member, Random) { member.hasDigest = false; }
+
+// Members without one show what the state must be.
+inline void stores(Cluster& cluster, SimulatedMember& member, Random) {
+  member.keepsState = member.losesCommits = !cluster.timeline.oneIn(5);
+  member.store.loadsAtOnce = cluster.timeline.oneIn(2);
+  member.store.syncs = !cluster.timeline.oneIn(3);
+}
+
+inline void noHasData(Cluster&, SimulatedMember& member, Random) {
+  member.store.tellsOfData = member.store.syncs = false;
+}
+
+// Each store begins with the same data, which no entry has.
+inline void seededStores(Cluster& cluster, SimulatedMember& member, Random) {
+  cluster.checks.firstState = 1;
+  member.keepsState = true;
+  member.store.syncs = false;
+  member.store.commits = {{.firstState = 1}};
+}
+
+inline void noEmptySave(Cluster&, SimulatedMember& member, Random) {
+  member.store.failsToSaveEmpty = true;
+}
+
+inline void stampedSave(Cluster&, SimulatedMember& member, Random) {
+  member.store.saveStamp = std::uint64_t{1'000'000} * member.number();
+}
+
+}  // namespace raft::node::simulator::setting

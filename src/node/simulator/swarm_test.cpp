@@ -1,0 +1,95 @@
+// What the swarm reaches, and the faults of the node that its unused rows find.
+#include "node/simulator/swarm.h"
+
+#include <set>
+#include <string>
+
+#include <gmock/gmock.h>
+
+#include "node/simulator/seeds.h"
+
+namespace raft::node::simulator::swarm_test {
+namespace {
+
+std::string packetName(std::size_t index) { return words("packet ", index); }
+
+// Crosses off each kind of packet, alarm and file that it sees.
+struct Checklist final : Judge {
+  Checklist() {
+    for (std::size_t i = 0; i < std::variant_size_v<Packet>; ++i) lacking.insert(packetName(i));
+    for (int code = 0; code <= UINT8_MAX; ++code)
+      lacking.emplace(alarmNameOf(static_cast<Error::Code>(code)));
+    lacking.erase("other");
+  }
+
+  void sent(const SimulatedMember&, const Packet& packet) override {
+    if (packets.insert(packet.index()).second) lacking.erase(packetName(packet.index()));
+  }
+  void reported(const SimulatedMember&, const Event& event) override {
+    if (const auto* alarm = std::get_if<event::AlarmRaised>(&event))
+      lacking.erase(std::string(alarmNameOf(alarm->code)));
+  }
+  void beforeStart(SimulatedMember& member) override {
+    for (const auto& [name, bytes] : member.folder.files())
+      lacking.erase(name.substr(0, name.find_first_of("0123456789")));
+  }
+
+  // The runtime writes `lock` and `initial-*`, and the server `cpu-*`. Only recovery_checks.cpp
+  // makes `damaged-*`, in a copy that never starts.
+  std::set<std::string> lacking = {
+      "member",         "log-",         "retired-",      "snapshot-",
+      "reserve",        "unconfirmed",  "moved",         "addresses",
+      "predecessors",   "copied-to-",   "store-syncing", "store-seeded",
+      "store-uncopied", "store-marked", "store-first-",  "store-copy-"};
+  std::set<std::size_t> packets = {};
+};
+
+TEST(Seeded, RunsContainEachKindOfPacketAlarmAndFile) {
+  Checklist list;
+  list.lacking.erase("certificateInvalid");  // the runtime raises it
+  list.lacking.erase("stateNotFresh");       // only the row "save with a stamp" leads to it
+  list.lacking.erase("store-uncopied");      // only "no save while empty" does
+  // These seeds do not reach these two, which only directed tests cover.
+  list.lacking.erase("commitStalled");
+  list.lacking.erase("mixedHistories");
+  Swarm::guest = &list;
+  for (std::uint64_t seed = 1; seed <= 250 && !list.lacking.empty(); ++seed) {
+    for (const Runner run : {runSeed, runOperator, runSlowly, runWithStores, runWithLeases})
+      run(seed);
+  }
+  Swarm::guest = nullptr;
+  EXPECT_THAT(list.lacking, testing::IsEmpty());
+}
+
+TEST(Rows, HaveDifferentNames) {
+  std::set<std::string_view> names;
+  for (const Row& row : Rows::all()) EXPECT_TRUE(names.insert(row.name).second) << row.name;
+}
+
+// Once such a fault is fixed, its test fails. Give its row weights then, and delete the test.
+
+TEST(OpenFault, AKillInASyncCostsARewriteOfTheStore) {
+  EXPECT_TRUE(findsWith(runWithStores, {"kill in a sync"}, "rewrites its store"));
+}
+
+TEST(OpenFault, AClassThatCannotSaveAnEmptyStoreIsRefused) {
+  EXPECT_TRUE(
+      findsWith(runWithStores, {"no hasData", "no save while empty"}, "no copy can be kept"));
+}
+
+TEST(OpenFault, EqualFoundersWhoseSavesDifferRaiseAnAlarm) {
+  EXPECT_TRUE(
+      findsWith(runWithStores, {"no hasData", "save with a stamp"}, "began with different stores"));
+}
+
+TEST(OpenFault, ADrillRetiresProduction) {
+  EXPECT_TRUE(findsWith(runOperator, {"drill"}, "a drill stops production"));
+}
+
+TEST(OpenFault, AMarkerThatCannotBeOpenedCountsAsAbsent) {
+  EXPECT_TRUE(findsWith(runWithStores, {"seeded stores", "bootstrap", "failed open or listing"},
+                        "ignores an error: Cannot use m2/store-seeded"));
+}
+
+}  // namespace
+}  // namespace raft::node::simulator::swarm_test
