@@ -1,5 +1,5 @@
 // Judges needless harm: each alarm, failed call and copy of a store needs a cause that the run has
-// really given. It reads the causes from the simulated machines, and never from the node.
+// really given. It reads the causes from the simulated machines, except that of a lost reply.
 #pragma once
 #include <cstdint>
 #include <map>

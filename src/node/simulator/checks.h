@@ -70,7 +70,6 @@ class Checks {
   std::map<ServerId, Vitals> vitals_ = {};
   std::map<ServerId, MachineVersion> everAllowed_ = {};
   MachineVersion highestRaise_ = 1;
-  bool hasLed_ = false;  // any member
   linear::ClientHistory history_{linear::ObjectKind::KeyValue};
   std::uint64_t observedCommands_ = 0;  // the most applied commands that a reply has revealed
   std::vector<CallRecord> calls_ = {};  // as the history's operations

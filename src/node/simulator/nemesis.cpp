@@ -145,6 +145,14 @@ void Nemesis::isolate() {
   cluster_.isolate(member, drawDuration(member.name() + " is isolated"));
 }
 
+void Nemesis::cutOneWay() {
+  const SimulatedMember& from = victim();
+  const SimulatedMember& to = victim();
+  if (&from == &to) return;
+  cluster_.network.hold(from.number(), to.number(),
+                        drawDuration(to.name() + " does not hear " + from.name()));
+}
+
 void Nemesis::partition() {
   std::vector<std::uint32_t> left, right;
   std::string names;

@@ -40,6 +40,7 @@ class Nemesis {
   void suspend();
   void isolate();
   void disconnect();
+  void cutOneWay();
   void partition();
   void breakConnections();
   void garbleBytes();

@@ -126,6 +126,7 @@ bool Network::hasUnsent(const Endpoint& from, LinkId link) const {
 
 void Network::hold(std::uint32_t from, std::uint32_t to, Duration duration) {
   timeline_.disturb(duration);
+  ++timeline_.counters["partitions"];
   Time& until = held_[{from, to}];
   until = std::max(until, timeline_.now() + duration);
 }

@@ -47,6 +47,7 @@ const Row Rows::list[] = {
   // Networks.
   {"isolation",                { 50,   0,   0,  15,  15,  50}, &Nemesis::isolate},
   {"disconnection",            { 15,   0,   0,  15,  15,  50}, &Nemesis::disconnect},
+  {"one-way cut",              {  0,   0,   0,   0,   0,  40}, &Nemesis::cutOneWay},
   {"partition",                { 50,   0,   0,  15,  15,  40}, &Nemesis::partition},
   {"broken connections",       { 50,   0,   0,  15,  15,  15}, &Nemesis::breakConnections},
   {"garbled bytes",            { 50,   0,   0,  15,  15,  15}, &Nemesis::garbleBytes},

@@ -83,6 +83,7 @@ class StoreRun {
       while (isGoing() && !member.isUp()) {
         nemesis_.harmStart(member);
         if (!member.start()) timeline_.run(50ms);
+        if (timeline_.now() > 10min) timeline_.fail(member.name() + " never starts again");
       }
     }
   }

@@ -49,10 +49,10 @@ struct Rows {
   static const Row list[];
 };
 
-// The rows and the judges of one run. A counter with a row's name tells how often it took effect.
+// The rows and the judges of one run. A counter with a row's name tells how often it was tried.
 class Swarm {
  public:
-  // Gives its settings and judges to each member, also to later ones. None has started yet.
+  // Gives its settings and judges to each member, also to later ones. Most count from a start.
   Swarm(Cluster& its, std::uint64_t seed, Profile profile);
   Swarm(const Swarm&) = delete;
 

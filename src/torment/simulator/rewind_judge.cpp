@@ -23,7 +23,7 @@ bool RewindJudge::mustHave(const SimulatedMember& member, Index index) const {
 
 void RewindJudge::check(const SimulatedMember& member) {
   const Index stored = commits_[member.number()].stored;
-  const Index committed = std::max(stored, checkAt(member, {}, stored != Index{0}));
+  const Index committed = std::max(stored, checkAt(member, {}, true));
   const auto count = std::distance(states_.begin(), states_.upper_bound(committed));
   if (count == 0) return;
   const auto place = timeline_.random.below(static_cast<std::uint64_t>(count));

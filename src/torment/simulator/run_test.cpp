@@ -17,7 +17,12 @@ TEST(Seeded, NoRunOfTheServerFails) {
 }
 
 TEST(Seeded, RunsOfTheServerContainWhatTheyAreMeantToTest) {
-  std::vector<std::string> lacking{"crashes in a job of the log",
+  std::vector<std::string> lacking{"kills",
+                                   "power cuts",
+                                   "pauses",
+                                   "partitions",
+                                   "stalls",
+                                   "crashes in a job of the log",
                                    "clean stops under load",
                                    "transfers",
                                    "snapshots on request",
