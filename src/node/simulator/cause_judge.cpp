@@ -70,7 +70,7 @@ bool CauseJudge::hasCause(const SimulatedMember& member, Error::Code code) {
     case FetchFails:
     case NoLeader:
     case Timeout: return hasMixUp_ || !isCalmSince(timeline_.now());
-    case Stopped: return true;              // the stop needs a cause of its own (excuses.h)
+    case Stopped:                           // the stop needs a cause of its own (excuses.h)
     case CertificateExpiring: return true;  // only the host raises it
     default: return false;
   }

@@ -17,6 +17,8 @@ bool RewindJudge::mustHave(const SimulatedMember& member, Index index) const {
     const auto* fetch = std::get_if<node::event::SnapshotFetchStarted>(&event);
     return fetch != nullptr && fetch->index >= index;
   };
+  const auto full = lastOnFullDisk_.find(member.number());
+  if (full != lastOnFullDisk_.end() && index <= full->second) return false;
   const Duration age = cluster_.checks.time.trueTime() - (states_.at(index).time * 1ms);
   return age + 100ms < history_ && std::ranges::none_of(member.events(), skips);
 }
@@ -40,6 +42,11 @@ void RewindJudge::checkIdle(const SimulatedMember& member) {
   timeline_.run(1s);
   if (checkAt(member, {}, true) < stored)
     timeline_.fail(node::words("a rewind of ", member.name(), " doubts the old commit ", stored));
+}
+
+void RewindJudge::beforeTurn(const SimulatedMember& member) {
+  if (member.folder.capacity() != UINT64_MAX)
+    lastOnFullDisk_[member.number()] = commits_[member.number()].known;
 }
 
 void RewindJudge::stepped(const SimulatedMember& member, const Effects&, const Server& server) {

@@ -19,6 +19,8 @@ class RewindJudge final : public node::simulator::Judge {
   void check(const SimulatedMember& member);
   // After the faults: lets a second pass, in which the folder must learn of all commits so far.
   void checkIdle(const SimulatedMember& member);
+  void beforeStart(SimulatedMember& member) override { beforeTurn(member); }
+  void beforeTurn(const SimulatedMember& member) override;
   void stepped(const SimulatedMember& member, const Effects& effects,
                const Server& server) override;
 
@@ -42,6 +44,7 @@ class RewindJudge final : public node::simulator::Judge {
   const Duration history_;
   std::map<Index, State> states_ = {};
   std::map<std::uint32_t, Commits> commits_ = {};
+  std::map<std::uint32_t, Index> lastOnFullDisk_ = {};  // history up to there may have given way
 };
 
 }  // namespace raft::torment::simulator
