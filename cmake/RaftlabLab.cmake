@@ -111,7 +111,7 @@ foreach(floor IN ITEMS raft kv text linear trace explain spec sim check scenario
       "${objects}/${floor}.cpp" -o "${objects}/${floor}.o"
     DEPENDS "${objects}/${floor}.cpp" ${generated}
     DEPFILE "${objects}/${floor}.d"
-    COMMENT "Compiling ${floor}/ for the lab"
+    COMMENT "Compiling lab/${floor}.o"
     VERBATIM)
   list(APPEND linked "${objects}/${floor}.o")
 endforeach()
@@ -124,7 +124,7 @@ add_custom_command(
           "${objects}/core.wasm"
   COMMAND wasm-opt -Os "${objects}/core.wasm" -o "${folder}/core.wasm"
   DEPENDS ${linked}
-  COMMENT "Linking the core of the lab"
+  COMMENT "Linking lab/core.wasm"
   VERBATIM)
 
 # raftlab_lab_scripts(<folder> [<packages>]): writes them there. With npm's packages, a person edits

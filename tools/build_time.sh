@@ -27,13 +27,20 @@ plan_of() {
       close(file)
       return bytes
     }
-    match($0, / -o [^ ]+ -c /) {
-      object = substr($0, RSTART + 4, RLENGTH - 8)
-      source = substr($0, RSTART + RLENGTH)
+    function compile(source, object,   per_kb, bytes) {
       gsub(/^["\047]|["\047]$/, "", source)
       per_kb = ($0 ~ / -O0 / ? 0.16 : 0.22) * ($0 ~ /clang\+\+/ ? 0.5 : 1)
       if ((bytes = size(source)) > 0) printf "%d %s\n", 5 + per_kb * bytes / 1000, object
-    }'
+    }
+    match($0, / -o [^ ]+ -c /) {
+      compile(substr($0, RSTART + RLENGTH), substr($0, RSTART + 4, RLENGTH - 8))
+    }
+    # The commands of cmake/RaftlabLab.cmake. Its linker optimises the whole program.
+    /--target=wasm32/ && match($0, /\/lab\/[a-z]+\.cpp/) {
+      unit = substr($0, RSTART + 1, RLENGTH - 5)
+      compile(ENVIRON["FOLDER"] "/" unit ".cpp", unit ".o")
+    }
+    / wasm-opt / { print 50, "lab/core.wasm" }'
 }
 
 # compile_probes <count>: so many compilers translate a fixed source at once. Together they also
