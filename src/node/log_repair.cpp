@@ -1,6 +1,7 @@
 // Replaces an evicted entry that cannot be read back by a snapshot: the member's own if it has
 // applied that entry, or else the leader's.
 #include "node/running_node.h"
+#include "raft/quorum.h"
 
 namespace raft::node {
 
@@ -52,6 +53,10 @@ void RunningNode::askForSnapshot(Index entry) {
   if (const LinkId link = links_.to(leader); link != 0) {
     if (!links_.speaks(leader, repairProtocol)) return;
     links_.send(link, SnapshotRequest{server_.currentTerm, entry});
+  } else if (!log_.problem().empty()) {
+    // A member that cannot write cannot vote, so the others must elect a leader without it.
+    const Configuration& members = server_.configuration;
+    if (!isMajority(members.allVoters() - ServerSet{server_.id}, members)) return;
   }
   awaitedRepairAt_ = host_.now();
 }

@@ -85,11 +85,14 @@ std::optional<RetiredScrub::Flaw> RetiredScrub::step(Folder& folder, std::uint64
   const std::uint64_t segment = found == numbers->end() ? numbers->front() : *found;
   if (std::exchange(segment_, segment) != segment) offset_ = SegmentHeader::bytes;
   const Result<bool> isWhole = checkPiece(folder, identity, bytes);
-  // The file may be deleted for it, so a failed read counts only the second time.
+  // The file may be deleted for it, so a failed read counts only the second time in a row.
   if (!isWhole && isWhole.error().code == Error::Code::Unreadable &&
       std::exchange(suspect_, segment) != segment)
     return std::nullopt;
-  if (offset_ == SegmentHeader::bytes) ++segment_;
+  if (offset_ == SegmentHeader::bytes) {
+    ++segment_;
+    suspect_ = 0;
+  }
   if (!isWhole && isWhole.error().isDamage()) return Flaw{segment, isWhole.error()};
   return isWhole.value_or(true) ? std::nullopt : std::optional(Flaw{segment});
 }

@@ -156,9 +156,11 @@ std::string ClusterClock::whyWrong() const {
     if (!voters.contains(id) || !isRecent(peer, host_.now())) continue;
     const Duration theirs = earliestOf(peer, host_.now());
     const Duration lead = ownClock() - theirs;
+    // The round trip of an old report may lack the time of a suspend.
+    const bool isOld = peer.roundTrip > timeoutsUntilDisconnect * settings_.electionTimeout;
     if (-lead > maxClockSkew) {
       difference = words(spanText(-lead), " behind that of member ", id);
-    } else if (lead - peer.roundTrip > maxClockSkew) {
+    } else if (lead - peer.roundTrip > maxClockSkew && !isOld) {
       difference = words(spanText(lead), " ahead of that of member ", id);
     } else {
       agreeing.insert(id);

@@ -25,6 +25,8 @@ class ClusterClock {
 
   // Since 1970. It may be below the time of an entry that is not applied yet.
   Duration now() const;
+  // The time of an applied entry, plus what has passed since. No wall clock moves it.
+  Duration runningTime() const;
   // The time that a SetTime entry should set. That is now(), unless it is ahead of the clocks.
   Duration corrected() const;
   // Whether an entry that may set the time is not applied yet.
@@ -57,7 +59,6 @@ class ClusterClock {
   static Duration clockOf(const PeerClock& peer, Duration own, Time now);
   bool isRecent(const PeerClock& peer, Time now) const;
   Duration majorityClock() const;
-  Duration runningTime() const;
   bool hasJustWoken();
   std::string whyWrong() const;
   std::string whyAhead() const;

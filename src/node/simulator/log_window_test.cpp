@@ -206,6 +206,20 @@ TEST_F(SmallWindow, ALeaderStopsIfNobodyHasTheEntry) {
   }));
 }
 
+TEST_F(SmallWindow, AMemberThatCannotVoteStopsIfEachLeaderNeedsItsVote) {
+  late->mayStop = true;
+  ASSERT_TRUE(cluster.await(leader().remove(late->lastId(), 5s)));
+  writeKilobytes(100);
+  SimulatedMember& needed = leader();
+  needed.crash(Crash::Kill);
+  ASSERT_TRUE(needed.start());
+  needed.mayStop = true;
+  damageLog(needed);
+  needed.folder.failNextSync();  // so its next write must copy the log
+  ASSERT_TRUE(stops(needed));
+  EXPECT_EQ(needed.status().problemCode, Error::Code::Damaged);
+}
+
 TEST_F(SmallWindow, AMemberThatIsBehindDoesNotSaveAfterEachFewEntries) {
   late->crash(Crash::Kill);
   writeKilobytes(100);

@@ -194,6 +194,41 @@ TEST_F(KeptHistory, OutlivesAFailedRead) {
   EXPECT_THAT(commandAt(first), HasSubstr("first"));
 }
 
+TEST_F(KeptHistory, OutlivesOneFailedReadEveryFewSeconds) {
+  keeper->serviceSettings.history = 1h;
+  const Index first = writeAndCompact("first");
+  for (std::uint64_t skipped = 0; skipped < 60; ++skipped) {
+    keeper->folder.failNextRead(skipped);
+    timeline.run(1s);
+    keeper->folder.cancelFailures();
+    timeline.run(3s);
+  }
+  EXPECT_THAT(commandAt(first), HasSubstr("first"));
+}
+
+TEST_F(KeptHistory, OutlivesTwoScansThatCannotRead) {
+  const Index first = writeAndCompact("first");
+  keeper->settings.reserveBytes = 0;  // so only the scans read
+  keeper->crash(Crash::Kill);
+  ASSERT_TRUE(keeper->start());
+  for (int i = 0; i < 30; ++i) {
+    keeper->folder.failNextRead();
+    timeline.run(100ms);
+  }
+  keeper->folder.cancelFailures();
+  EXPECT_THAT(commandAt(first), HasSubstr("first"));
+}
+
+TEST_F(KeptHistory, OutlivesABootWithAClockAhead) {
+  const Index first = writeAndCompact("first");
+  keeper->crash(Crash::PowerCut);
+  keeper->wallOffset = 48h;
+  cluster.isolate(*keeper, 5s);
+  ASSERT_TRUE(keeper->start());
+  timeline.run(10s);
+  EXPECT_THAT(commandAt(first), HasSubstr("first"));
+}
+
 TEST_F(KeptHistory, ARecoveryKeepsWhatABrokenCheckpointHadCopied) {
   writeAndCompact("first");
   keeper->crash(Crash::Kill);

@@ -7,17 +7,20 @@
 
 namespace raft::node {
 
-void Retention::tick(Duration now, std::uint64_t roomBytes) {
+void Retention::tick(Duration now, Duration entriesTime, std::uint64_t roomBytes) {
   if (!isOn()) return;
   if (roomBytes == 0) giveWay();
-  while (!kept_.empty() && kept_[0].point.snapshot < first_.snapshot) kept_.pop_front();
-  const Duration oldest = now - host_.serviceSettings.history;
+  while (kept_.size() > 1 && kept_[1].point.snapshot <= first_.snapshot) kept_.pop_front();
+  const Duration oldest = std::min(now, entriesTime) - host_.serviceSettings.history;
   const auto isOldEnough = [&](const Kept& each) { return each.point.time <= oldest; };
   while (kept_.size() > 1 &&
          (kept_[0].bytes > roomBytes || std::any_of(kept_.begin() + 1, kept_.end(), isOldEnough)))
     kept_.pop_front();
-  if (!kept_.empty()) first_ = kept_[0].point;
-  const Duration reach = first_.time == Duration() ? Duration() : now - first_.time;
+  if (!kept_.empty() && kept_[0].point.snapshot >= first_.snapshot) first_ = kept_[0].point;
+  const auto usable = std::ranges::find_if(
+      kept_, [&](const Kept& it) { return it.point.snapshot >= first_.snapshot; });
+  const Duration since = usable == kept_.end() ? Duration() : usable->point.time;
+  const Duration reach = since == Duration() ? Duration() : now - since;
   host_.serviceSettings.onHistory(std::max(reach, Duration()));
   scanIfDue();
 }
@@ -39,19 +42,12 @@ void Retention::scanIfDue() {
   const auto found = std::make_shared<wal::Result<std::deque<Kept>>>();
   const auto then = [this, found, log] {
     isBlind_ = !*found || (*found)->empty();
-    const bool isComplete = !isBlind_ && accept(std::move(**found));
+    if (!isBlind_) kept_ = std::move(**found);
+    const bool isComplete = !isBlind_ && kept_.back().point.time != Duration();
     if (isComplete) scanned_ = log;
     scanAt_ = host_.now() + (isComplete ? Duration() : fileCheckInterval);
   };
   host_.run(Worker::Transfer, [this, found, log] { *found = scan(log); }, then);
-}
-
-// Returns false if it needs another scan. One failed read must not shorten the history.
-bool Retention::accept(std::deque<Kept> found) {
-  isSuspect_ = !isSuspect_ && found.front().point.snapshot > first_.snapshot;
-  if (isSuspect_) return false;
-  kept_ = std::move(found);
-  return kept_.back().point.time != Duration();
 }
 
 // Runs on the worker.
@@ -65,19 +61,27 @@ wal::Result<std::deque<Retention::Kept>> Retention::scan(const RestorePoint& log
   points_ = std::move(*points);
   auto retired = wal::numbersIn(folder_, wal::retiredPrefix);
   if (!retired) return std::unexpected(retired.error());
+  auto snapshots = wal::numbersIn(folder_, wal::snapshotPrefix);
+  if (!snapshots) return std::unexpected(snapshots.error());
+  std::erase_if(*snapshots, [&](Index it) { return it >= log.snapshot; });
 
-  const auto sizeOf = [&](std::string_view prefix, std::uint64_t number) {
-    return wal::sizeOfFile(folder_, wal::numberedName(prefix, number)).value_or(0);
-  };
   std::deque<Kept> kept;
   std::uint64_t bytes = 0;
-  for (const RestorePoint& point : points_ | std::views::reverse) {
-    if (point.snapshot > log.snapshot) continue;
-    if (point.snapshot < log.snapshot) bytes += sizeOf(wal::snapshotPrefix, point.snapshot.value);
-    for (; !retired->empty() && retired->back() >= point.segment; retired->pop_back())
-      bytes += sizeOf(wal::retiredPrefix, retired->back());
+  const auto count = [&](std::string_view prefix, auto& numbers, std::uint64_t first) {
+    for (; !numbers.empty() && numbers.back() >= first; numbers.pop_back())
+      bytes += wal::sizeOfFile(folder_, wal::numberedName(prefix, numbers.back())).value_or(0);
+  };
+  const auto keep = [&](const RestorePoint& point) {
+    count(wal::snapshotPrefix, *snapshots, point.snapshot.value);
+    count(wal::retiredPrefix, *retired, point.segment);
     kept.push_front({point, bytes});
+  };
+  for (const RestorePoint& point : points_ | std::views::reverse) {
+    if (point.snapshot <= log.snapshot) keep(point);
   }
+  // A failed read may hide the point of the files before the first. So they, too, go only by age
+  // or for room.
+  if (!kept.empty()) keep({.time = kept.front().point.time});
   return kept;
 }
 

@@ -15,8 +15,9 @@ class Retention {
       : host_(host), folder_(folder), log_(log), identity_(identity) {}
 
   bool isOn() const { return host_.serviceSettings.history != Duration(); }
-  // Gives up what is too old at the cluster's time `now`, or takes more than `roomBytes`.
-  void tick(Duration now, std::uint64_t roomBytes);
+  // Gives up what takes more than `roomBytes`, or is too old by both times. Without peers, the
+  // cluster's time `now` rests on this member's clock alone.
+  void tick(Duration now, Duration entriesTime, std::uint64_t roomBytes);
   // Gives up all history.
   void giveWay() { first_ = present(); }
   // Whether the last scan has failed, so that it cannot tell the old files apart.
@@ -34,7 +35,6 @@ class Retention {
 
   RestorePoint present() const { return {log_.durableSnapshot(), log_.firstSegment()}; }
   void scanIfDue();
-  bool accept(std::deque<Kept> found);
   wal::Result<std::deque<Kept>> scan(const RestorePoint& log);
   void removeRepeated(std::uint64_t logSegment);
 
@@ -47,7 +47,6 @@ class Retention {
   RestorePoint scanned_ = {};  // present() at the last scan that has found all
   Time scanAt_ = {};           // not before; Time::max() while it scans
   bool isBlind_ = false;
-  bool isSuspect_ = false;
   // Only the worker touches these two.
   std::vector<wal::Generation> generations_ = {};
   std::vector<RestorePoint> points_ = {};
