@@ -6,7 +6,7 @@ usage: runtime_mutants.py [NAME...] [--effort PERCENT]    build and run each, al
 A mutant is a file of mutants/runtime/: a line `What:`, then a patch of the real sources. The tests
 Seeded.NoRun* search for it, with RAFTLAB_EFFORT at PERCENT. More lines may follow `What:`:
 
-    Test:   SUITE.NAME    instead, each such test of node_test must find it on its own
+    Test:   SUITE.NAME    instead, each such test of node/ or torment/ must find it on its own
     Effort: PERCENT       it must be found with at most this effort; CI has 100
 
 Exit code 1: a mutant is not found, or a patch does not apply.
@@ -32,10 +32,12 @@ def header(patch: pathlib.Path, key: str) -> list[str]:
     return re.findall(rf"^{key}: *(.*?) *$", patch.read_text(encoding="utf-8"), re.M)
 
 
-def known_tests() -> set[str]:
-    sources = (mutants.ROOT / "src" / "node").rglob("*_test.cpp")
-    text = "".join(source.read_text(encoding="utf-8") for source in sources)
-    return {".".join(name) for name in re.findall(r"^TEST(?:_F)?\((\w+),\s*(\w+)\)", text, re.M)}
+def known_tests() -> dict[str, str]:
+    """Returns the program that has each test."""
+    return {".".join(name): f"{floor}_test" for floor in ("torment", "node")
+            for source in (mutants.ROOT / "src" / floor).rglob("*_test.cpp")
+            for name in re.findall(r"^TEST(?:_F)?\((\w+),\s*(\w+)\)",
+                                   source.read_text(encoding="utf-8"), re.M)}
 
 
 def git_apply(patch: pathlib.Path, folder: pathlib.Path, *flags: str) -> str:
@@ -51,7 +53,7 @@ def check(patches: list[pathlib.Path]) -> bool:
         where = patch.relative_to(mutants.ROOT)
         if not patch.read_text(encoding="utf-8").startswith("What:"):
             complaints.append(f"{where}: it does not begin with a line `What:`")
-        complaints += [f"{where}: node_test has no test '{test}'; expected SUITE.NAME"
+        complaints += [f"{where}: there is no test '{test}'; expected SUITE.NAME"
                        for test in header(patch, "Test") if test not in tests]
         complaints += [f"{where}: the effort is '{effort}'; expected a number such as 100"
                        for effort in header(patch, "Effort") if not effort.isdecimal()]
@@ -79,8 +81,9 @@ def configure() -> None:
 
 def search(tests: str, effort: int) -> str | None:
     """Builds the copy as it is, and returns the first failure of those tests."""
-    cmake("--build", str(BUILD), "--target", "node_test")
-    done = subprocess.run([BUILD / "node_test", f"--gtest_filter={tests}", "--gtest_fail_fast"],
+    program = known_tests().get(tests, "node_test")
+    cmake("--build", str(BUILD), "--target", program)
+    done = subprocess.run([BUILD / program, f"--gtest_filter={tests}", "--gtest_fail_fast"],
                           env=dict(os.environ, RAFTLAB_EFFORT=str(effort)),
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace")
     if done.returncode == 0:
@@ -114,9 +117,9 @@ def main() -> None:
     if arguments.check:
         sys.exit(0 if check(chosen) else 1)
     configure()
-    named = {test for patch in chosen for test in header(patch, "Test")}
-    if failure := search(":".join([SEEDED, *sorted(named)]), 100):
-        sys.exit(f"mutants: a run fails without any planted mistake: {failure}")
+    for test in sorted({test for patch in chosen for test in header(patch, "Test") or [SEEDED]}):
+        if failure := search(test, 100):
+            sys.exit(f"mutants: a run fails without any planted mistake: {failure}")
     found = [is_found(patch, arguments.effort) for patch in chosen]
     sys.exit(0 if all(found) else 1)
 

@@ -206,10 +206,17 @@ TEST_F(HeldVersion, ItStaysWhileAnOlderMemberReplacesItself) { expectToStay(1, s
 TEST_F(HeldVersion, ItStaysWhileAMemberWithTheOptionReplacesItself) { expectToStay(2, 1); }
 
 TEST_F(BadMoment, MembersWhoseTurnsAreAllLongReplaceADeadLeader) {
+  struct LongTurns final : Judge {
+    explicit LongTurns(Cluster& its) : cluster(its) {}
+    void afterTurn(const SimulatedMember& member) override {
+      cluster.members[member.number() - 1].pause(110ms);
+    }
+    Cluster& cluster;
+  } longTurns(cluster);
   start();
   SimulatedMember& old = leader();
   for (SimulatedMember* member : {&follower(), &otherFollower()}) {
-    member->afterTurn = [member] { member->pause(110ms); };
+    member->judges = {&longTurns};
   }
   old.crash(Crash::PowerCut);
   cluster.isolate(old, 60s);

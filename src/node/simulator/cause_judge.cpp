@@ -25,15 +25,31 @@ bool CauseJudge::isCalmSince(Time time) const {
          std::ranges::all_of(cluster_.members, &SimulatedMember::isUp);
 }
 
+bool CauseJudge::hasFailedSince(const SimulatedMember& member, Time time,
+                                std::optional<Error::Code> code) {
+  return std::ranges::any_of(given_[member.number()].failures, [&](const auto& it) {
+    return it.second >= time && it.first == code.value_or(it.first);
+  });
+}
+
 CauseJudge::Given& CauseJudge::look(const SimulatedMember& member) {
   Given& given = given_[member.number()];
-  given.wrongClock |= member.wallOffset != 0s;
-  given.fullDisk |= member.folder.capacity() != UINT64_MAX;
+  if (member.wallOffset != 0s) given.wrongClock = timeline_.now();
+  if (member.folder.capacity() != UINT64_MAX) given.fullDisk = timeline_.now();
+  if (const Node* node = member.runningNode(); node != nullptr && !node->hasMachine())
+    given.loading = timeline_.now();
   return given;
 }
 
-bool CauseJudge::anyHas(bool Given::* cause) {
-  return std::ranges::any_of(cluster_.members, [&](const auto& it) { return look(it).*cause; });
+// Another fault may keep a member from noticing one.
+bool CauseJudge::isRecent(std::optional<Time> time) const {
+  return time && std::max(time, timeline_.disturbedUntil()) >= timeline_.now() - timeToSettle;
+}
+
+std::optional<Time> CauseJudge::latest(std::optional<Time> Given::* cause) {
+  std::optional<Time> last;
+  for (const SimulatedMember& member : cluster_.members) last = std::max(last, look(member).*cause);
+  return last;
 }
 
 bool CauseJudge::hasCause(const SimulatedMember& member, Error::Code code) {
@@ -41,19 +57,19 @@ bool CauseJudge::hasCause(const SimulatedMember& member, Error::Code code) {
   const Given& given = look(member);
   const wal::MemoryFolder& folder = member.folder;
   const bool hasBadFile = given.damage || !folder.failedReads().empty();
-  const bool hasBadWrite = given.fullDisk || !folder.failedWrites().empty();
+  const bool hasBadWrite = isRecent(given.fullDisk) || !folder.failedWrites().empty();
   switch (code) {
-    case WrongClock:
-    case TimeAhead: return anyHas(&Given::wrongClock);
+    case WrongClock: return isRecent(latest(&Given::wrongClock));
+    case TimeAhead: return latest(&Given::wrongClock).has_value();
     case DiskFull:
-    case DiskNearlyFull: return given.fullDisk;
-    case NoRoom: return anyHas(&Given::fullDisk);
+    case DiskNearlyFull: return isRecent(given.fullDisk);
+    case NoRoom: return isRecent(latest(&Given::fullDisk));
     case DiskSlow: return member.longestJob() >= 100ms;
     case DiskStalled: return member.longestJob() >= 4s;
     case FilesLost: return hasBadFile;
     case CannotWrite:
     case SnapshotFails: return hasBadFile || hasBadWrite;
-    case ReplyLost: return given.fetch;
+    case ReplyLost: return given.fetch && isRecent(given.loading);
     case Diverged: return member.mayDiffer;
     case Overloaded:
       return member.serviceSettings.budgets.waitingBytes < Budgets().waitingBytes ||
@@ -61,6 +77,7 @@ bool CauseJudge::hasCause(const SimulatedMember& member, Error::Code code) {
     case OtherCluster:
     case AddressTaken:
     case Duplicate:
+    case Replaced:
     case Stale:
     case MixedHistories: return hasMixUp_;
     case BootstrapWaits:
@@ -99,6 +116,7 @@ void CauseJudge::reported(const SimulatedMember& member, const Event& event) {
 }
 
 void CauseJudge::failed(const SimulatedMember& member, const Error& error, bool isLate) {
+  given_[member.number()].failures[error.code] = timeline_.now();
   const bool hasWaited = error.code == Error::Code::Timeout || error.code == Error::Code::NoLeader;
   if ((isLate && hasWaited) || member.folder.isPowerCut() || hasCause(member, error.code)) return;
   timeline_.fail(member.name() + " fails a call without cause: " + error.message);

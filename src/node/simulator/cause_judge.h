@@ -18,7 +18,12 @@ class CauseJudge final : public Judge {
   void onDamage(const SimulatedMember& member) { given_[member.number()].damage = true; }
   // Whether all members run, and have had the time to get over the last fault before `time`.
   bool isCalmSince(Time time) const;
-  bool hasFetched(const SimulatedMember& member) { return look(member).fetch; }
+  // Whether that member may now raise that alarm, or fail a call with that error.
+  bool hasCause(const SimulatedMember& member, Error::Code code);
+  bool hasDamage(const SimulatedMember& member) { return given_[member.number()].damage; }
+  // Whether its node has failed a call at `time` or later. With `code`, only such a failure counts.
+  bool hasFailedSince(const SimulatedMember& member, Time time,
+                      std::optional<Error::Code> code = {});
 
   void beforeStart(SimulatedMember& member) override;
   void beforeTurn(const SimulatedMember& member) override;
@@ -33,14 +38,17 @@ class CauseJudge final : public Judge {
   // What has happened to a member.
   struct Given {
     bool damage = false;
-    bool wrongClock = false;
-    bool fullDisk = false;
     bool fetch = false;
+    // When it has last had these.
+    std::optional<Time> wrongClock = {};
+    std::optional<Time> fullDisk = {};
+    std::optional<Time> loading = {};  // of a snapshot, or a save that blocks its machine
+    std::map<Error::Code, Time> failures = {};
   };
 
   Given& look(const SimulatedMember& member);
-  bool anyHas(bool Given::* cause);
-  bool hasCause(const SimulatedMember& member, Error::Code code);
+  bool isRecent(std::optional<Time> time) const;
+  std::optional<Time> latest(std::optional<Time> Given::* cause);
 
   Cluster& cluster_;
   Timeline& timeline_ = cluster_.timeline;

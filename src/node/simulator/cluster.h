@@ -85,12 +85,13 @@ class Cluster {
     return found;
   }
 
-  // Partitions this member from all others for a while.
+  // Partitions two members, or one from all others, for a while.
+  void separate(const SimulatedMember& one, const SimulatedMember& other, Duration duration) {
+    network.hold(one.number(), other.number(), duration);
+    network.hold(other.number(), one.number(), duration);
+  }
   void isolate(const SimulatedMember& member, Duration duration) {
-    for (const SimulatedMember& other : members) {
-      network.hold(member.number(), other.number(), duration);
-      network.hold(other.number(), member.number(), duration);
-    }
+    for (const SimulatedMember& other : members) separate(member, other, duration);
   }
 
   // Runs until the call has ended.

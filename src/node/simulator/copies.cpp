@@ -5,7 +5,7 @@
 namespace raft::node::simulator {
 
 Copies::Copies(Swarm& swarm, Time end)
-    : causes_(swarm.causes), cluster_(swarm.cluster), timeline_(cluster_.timeline) {
+    : swarm_(swarm), cluster_(swarm.cluster), timeline_(cluster_.timeline) {
   timeline_.after(timeline_.upTo(1s), [this] { rollBackDuringBootstrap(); });
   timeline_.after(timeline_.upTo(end.sinceOrigin()), [this] { cloneWithOtherPassword(); });
   timeline_.after(timeline_.upTo(end.sinceOrigin()), [this] {
@@ -20,11 +20,11 @@ Copies::Copies(Swarm& swarm, Time end)
 void Copies::cloneWithOtherPassword() {
   const SimulatedMember& original = timeline_.oneOf(cluster_.members);
   if (original.password.empty() || !original.isUp()) return;
-  if (!original.folder.flippedFiles().empty()) return;
+  if (!original.folder.flippedFiles().empty() || !swarm_.strikes("clone for staging")) return;
   SimulatedMember& clone = cluster_.copyOf(original);
   clone.settings.address = cluster_.newAddress();
   clone.password = "staging";
-  causes_.onMixUp();
+  swarm_.causes.onMixUp();
   // No peer accepts it, so only the original can stop it: by its folder, or as a rival.
   const auto isInherited = [](Error::Code code) {
     return code == Error::Code::Removed || code == Error::Code::NeedsUpgrade;
@@ -38,7 +38,6 @@ void Copies::cloneWithOtherPassword() {
     if (!isInherited(started.error().code)) timeline_.fail(clone.name() + " does not start");
     return;
   }
-  ++timeline_.counters["clones with another password"];
   watch(clone, timeline_.now() + 4s);
 }
 
@@ -58,13 +57,14 @@ void Copies::rollBackDuringBootstrap() {
   if (member.settings.bootstrap.size() < 2 || !member.isUp()) return;
   if (!member.folder.flippedFiles().empty()) return;
   timeline_.after(timeline_.upTo(1500ms), [this, &member, files = member.folder.files()] {
-    if (!member.isUp() || member.status().term != Term{0}) return;
+    if (!member.isUp() || member.status().term != Term{0} ||
+        !swarm_.strikes("rollback in a bootstrap"))
+      return;
     member.crash(Crash::PowerCut);
     for (const auto& [name, bytes] : member.folder.files()) member.folder.erase(name);
     for (const auto& [name, bytes] : files) member.folder.put(name, bytes);
     timeline_.note(member.name() + " is rolled back");
-    ++timeline_.counters["rollbacks during a bootstrap"];
-    causes_.onMixUp();
+    swarm_.causes.onMixUp();
   });
 }
 
@@ -82,12 +82,12 @@ void Copies::check(const std::vector<SimulatedMember*>& members) {
 void Copies::checkClone(SimulatedMember& original) {
   const auto answers = [](const MemberStatus& each) { return each.report.has_value(); };
   if (!timeline_.runUntil([&] { return std::ranges::all_of(original.status().members, answers); },
-                          5s))
+                          5s) ||
+      !swarm_.strikes("clone"))
     return;
   SimulatedMember& clone = cluster_.copyOf(original);
   clone.settings.address = cluster_.newAddress();
   expectStop(clone, Error::Code::Duplicate);
-  ++timeline_.counters["clones stopped"];
 }
 
 // The copy plays the member's machine.
@@ -95,6 +95,7 @@ void Copies::checkRollback(bool losesLeader) {
   SimulatedMember* leader = cluster_.leader();
   if (leader == nullptr) return;
   if (clusterOfCopy_ != 0 && clusterOfCopy_ != leader->status().cluster) return;  // an undone one
+  if (!swarm_.strikes("stale copy")) return;
   original_->crash(timeline_.oneIn(2) ? Crash::Kill : Crash::PowerCut);
   if (losesLeader) leader->crash(Crash::Kill);
   oldCopy_->settings = original_->settings;
@@ -102,14 +103,13 @@ void Copies::checkRollback(bool losesLeader) {
   oldCopy_->settings.bootstrap = oldCopy_->settings.cluster = oldCopy_->settings.join = {};
   oldCopy_->knownVersion = original_->knownVersion;
   expectStop(*oldCopy_, Error::Code::Stale);
-  ++timeline_.counters["stale copies stopped"];
   for (SimulatedMember* member : {original_, leader}) {
     if (!member->isUp() && !member->start()) timeline_.fail(member->name() + " does not return");
   }
 }
 
 void Copies::expectStop(SimulatedMember& copy, Error::Code code) {
-  causes_.onMixUp();
+  swarm_.causes.onMixUp();
   if (!copy.start()) return timeline_.fail(copy.name() + " does not start");
   timeline_.runUntil([&] { return !copy.isUp(); }, 15s);
   if (copy.status().problemCode != code)

@@ -26,7 +26,7 @@ class Copies {
   void checkRollback(bool losesLeader);
   void expectStop(SimulatedMember& copy, Error::Code code);
 
-  CauseJudge& causes_;
+  Swarm& swarm_;
   Cluster& cluster_;
   Timeline& timeline_;
   SimulatedMember* original_ = nullptr;

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "machine/mark.h"
+#include "machine/machine.h"
 #include "node/simulator/store.h"
 
 namespace raft::node::simulator {
@@ -17,10 +17,12 @@ struct StoreFile {
   std::vector<Contents> commits = {Contents()};  // a crash may drop all but the first
   // Whether load() replaces the file, with the mark of whoever has saved it, before a commit.
   bool loadsAtOnce = false;
+  bool savesMark = true;  // if not, such a load leaves data without a mark
   std::uint64_t loads = 0;
   bool syncs = false;  // the machine's class has sync()
   bool hasSynced = false;
-  bool tellsOfData = true;  // the class has hasData(); one without it has no sync() either
+  bool isSeeded = false;    // a new store has the first state
+  bool tellsOfData = true;  // the class has hasData()
   bool failsNextSync = false;
   // A sync has failed. All commits but the first are in the page cache alone, and no later sync
   // saves them, until a load writes the store anew.
@@ -52,7 +54,9 @@ class OnDisk : public Base {
     open_.lastVersion = context.version;
     return Base::apply(context, command);
   }
-  void onTimeSet(Duration from, Duration to) {
+  void onTimeSet(Duration from, Duration to)
+    requires machine::LearnsOfTimeSet<Base>
+  {
     open_.isInTransaction = true;
     Base::onTimeSet(from, to);
   }
@@ -61,13 +65,14 @@ class OnDisk : public Base {
     if (!open_.mark.empty() && bytes.ends_with(open_.mark)) ++file_.rewrites;
     if (!static_cast<Store&>(*this).load(bytes, version)) return false;
     isWrittenAnew_ = true;
-    if (file_.loadsAtOnce) commit(Mark::fromBytes(bytes.substr(bytes.rfind(' ') + 1)));
+    if (file_.loadsAtOnce)
+      commit(file_.savesMark ? Mark::fromBytes(bytes.substr(bytes.rfind(' ') + 1)) : Mark());
     open_.isInTransaction = true;
     file_.onCall(StoreCall::Load);
     return true;
   }
   Mark storedMark() const { return Mark::fromBytes(file_.commits.back().mark); }
-  bool hasData() const { return open_.firstState != 0; }
+  bool hasData() const { return open_.firstState != 0 || open_.commands != 0; }
   void commit(const Mark& mark) {
     open_.isInTransaction = false;
     if (std::exchange(isWrittenAnew_, false)) file_.isOnlyCached = false;
@@ -101,10 +106,11 @@ class WithoutHasData : public OnDisk<Base> {
   }
 };
 
+// `Base` is one of those two.
 template <class Base>
-class Syncing : public OnDisk<Base> {
+class Syncing : public Base {
  public:
-  using OnDisk<Base>::OnDisk;
+  using Base::Base;
 
   void sync(const Mark& mark) {
     RAFT_ASSERT(mark == this->storedMark(), "a store is synced at its last commit");

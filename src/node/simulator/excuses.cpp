@@ -19,11 +19,7 @@ bool quotesAnyOf(const std::string& message, const std::set<std::string>& causes
 bool Excuses::looksDamaged(const SimulatedMember& member) const {
   wal::MemoryFolder copy;
   for (const auto& [name, bytes] : member.folder.files()) copy.put(name, bytes);
-  Contents contents;
-  machine::MachineOf<Store> machine(
-      [&] { return Store(member.knownVersion, contents, [](const Applied&) {}); });
-  const wal::Result<Inspection> found =
-      makeMachine ? inspect(copy, *makeMachine()) : inspect(copy, machine);
+  const wal::Result<Inspection> found = inspect(copy, *member.blankMachine(member.knownVersion));
   return !found || found->verdict() == Inspection::Verdict::Damaged;
 }
 

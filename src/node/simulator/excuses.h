@@ -24,9 +24,6 @@ class Excuses final : public Judge {
                const Server& server) override;
   void reported(const SimulatedMember& member, const Event& event) override;
 
-  // For inspect(), if the members have another class than Store.
-  std::function<std::unique_ptr<machine::Machine>()> makeMachine = {};
-
  private:
   bool hasCauseToStop(const SimulatedMember& member, const Status& last) const;
   bool looksDamaged(const SimulatedMember& member) const;

@@ -1,7 +1,6 @@
 #include "node/simulator/faults.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "node/words.h"
@@ -13,27 +12,26 @@ namespace {
 constexpr std::int64_t maxMembers = 5;
 }
 
-Faults::Faults(Swarm& swarm, Time end, std::function<void(SimulatedMember&)> burst)
-    : Nemesis(swarm, end, std::move(burst)),
-      newestVersion_(swarm.has("versions") ? 2 + timeline_.random.below(2) : 1) {
+Faults::Faults(Swarm& swarm, std::function<void(SimulatedMember&)> burst)
+    : Nemesis(swarm, std::move(burst)), newestVersion_(cluster_.members.front().knownVersion) {
   for (SimulatedMember& member : cluster_.members) manage(member);
-  // Without hasData(), nothing would bring that data to a later member.
-  const SimulatedMember& first = cluster_.members[0];
-  if (hasStoresOnDisk_ && !first.settings.cluster.empty() && first.store.tellsOfData &&
-      swarm.has("founders with data"))
-    giveFoundersData();
+}
+
+void Faults::injectUntil(Time end, const Actions& more) {
+  Actions steps = swarm_.actionsOf(*this);
+  steps.insert(steps.end(), more.begin(), more.end());
+  timeline_.at(end, [this] { endFaults(); });
+  begin(end, timeline_.random.between(250ms, 1250ms), steps);
+  if (isOver()) return;
   // The worst moment for a return to an older program.
   cluster_.checks.onRaise = [this] {
     if (timeline_.oneIn(2)) timeline_.after(timeline_.upTo(1ms), [this] { rollBackOne(); });
     if (hasStoresOnDisk_ && timeline_.now() + 1s < end_)
       timeline_.after(timeline_.upTo(1s), [this] { crashSeveral(); });
   };
-  if (swarm.has("wipe in a bootstrap"))
+  if (swarm_.has("wipe in a bootstrap"))
     timeline_.after(1s + timeline_.upTo(1s), [this] { wipeDuringBootstrap(); });
-  if (hasStoresOnDisk_ && swarm.has("crash after setTime")) crashAfterSetTime();
-  if (swarm.has("changing layouts")) keepChangingLayouts();
-  timeline_.at(end_, [this] { endFaults(); });
-  begin(timeline_.random.between(250ms, 1250ms), swarm.actionsOf(*this));
+  if (swarm_.has("crash after setTime")) crashAfterSetTime();
 }
 
 bool Faults::mustBeMember(const SimulatedMember& member) {
@@ -44,7 +42,8 @@ bool Faults::mustBeMember(const SimulatedMember& member) {
 void Faults::endFaults() {
   timeline_.note("the faults end");
   for (SimulatedMember& member : cluster_.members) endFaultsOf(member);
-  if (swarm_.has("flipped bit") && timeline_.oneIn(2)) flipStoredBit();  // for a scrub to find
+  if (swarm_.has("flipped bit") && !swarm_.has("no fault") && timeline_.oneIn(2))
+    flipStoredBit();  // for a scrub to find
 }
 
 void Faults::endFaultsOf(SimulatedMember& member) {
@@ -54,6 +53,7 @@ void Faults::endFaultsOf(SimulatedMember& member) {
   // ones.
   const bool asks = !member.settings.join.empty() && member.status().id == ServerId{0};
   if (asks && !freeAddresses_.empty()) member.crash(Crash::Kill);
+  if (!swarm_.has("versions")) return;
   const bool isHeld = std::exchange(member.settings.maxVersion, {}).has_value();
   member.knownVersion = newestVersion_;
   if (isHeld || member.status().knownVersion != newestVersion_) member.crash(Crash::Kill);
@@ -62,10 +62,7 @@ void Faults::endFaultsOf(SimulatedMember& member) {
 // The operator.
 
 void Faults::manage(SimulatedMember& member) {
-  constexpr std::array jobTimes{200us, 2000us, 10'000us};
   states_[member.number()] = {};
-  member.jobTime = timeline_.oneOf(jobTimes);
-  member.hasLongTurns = timeline_.oneIn(6);
   drawProgram(member);
   member.onEvent = [this, &member](const Event& event) {
     if (std::holds_alternative<event::SnapshotFetchStarted>(event)) onFetchStarted(member);
@@ -76,7 +73,7 @@ void Faults::manage(SimulatedMember& member) {
 
 void Faults::restartLater(SimulatedMember& member) {
   timeline_.after(timeline_.upTo(timeline_.oneIn(2) ? 50ms : 1500ms), [this, &member] {
-    if (mayMove() && timeline_.oneIn(12)) move(member);
+    if (mayMove() && timeline_.oneIn(6) && swarm_.strikes("new address")) move(member);
     start(member);
   });
 }
@@ -94,18 +91,35 @@ void Faults::start(SimulatedMember& member) {
     std::erase(member.settings.join, member.settings.address);
   }
   if (member.status().problemCode == Error::Code::NeedsUpgrade) upgrade(member);
-  const bool crashes = !isOver() && timeline_.oneIn(8);
-  if (crashes) {
-    const Crash crash = anyCrash();
-    member.crashAfter(1 + timeline_.random.below(40), crash);
-  }
-  harmStart(member);
-  const Result<> started = member.start();
+  const bool isCopied = !isOver() && member.folder.flippedFiles().empty() && timeline_.oneIn(3) &&
+                        swarm_.strikes("copy to a new disk");
+  const Result<> started = isCopied ? startFromCopy(member) : startUnderFaults(member);
   if (!started) return onRefusal(member, started.error());
   state.hasOpened = true;
   // It has yet to apply the entries that it has evicted.
   if (swarm_.has("flipped bit") && !isOver() && timeline_.oneIn(5))
     flipBitIn(member, wal::segmentPrefix);
+}
+
+Result<> Faults::startUnderFaults(SimulatedMember& member) {
+  if (!isOver() && timeline_.oneIn(5) && swarm_.strikes("crash in a start")) {
+    const Crash crash = anyCrash();
+    member.crashAfter(1 + timeline_.random.below(40), crash);
+  }
+  harmStart(member);
+  return member.start();
+}
+
+// Only a start that succeeds can make the copy durable. After another, the operator runs sync.
+Result<> Faults::startFromCopy(SimulatedMember& member) {
+  timeline_.note(member.name() + "'s directory is copied to a new disk");
+  member.cancelCrash();
+  member.folder.cancelFailures();
+  for (const auto& [name, bytes] : member.folder.files()) member.folder.putUnsynced(name, bytes);
+  Result<> started = member.start();
+  if (started) return started;
+  for (const auto& [name, bytes] : member.folder.files()) member.folder.put(name, bytes);
+  return started;
 }
 
 // The next start shows whether a refusal has harmed anything.
@@ -117,7 +131,7 @@ void Faults::onRefusal(SimulatedMember& member, const Error& error) {
 // Members with an empty folder must be given the founders' first addresses.
 bool Faults::mayMove() const {
   const auto awaitsBootstrap = [](const SimulatedMember& each) {
-    return !each.settings.bootstrap.empty() && each.contents.commands == 0;
+    return !each.settings.bootstrap.empty() && !each.isEstablished();
   };
   return !isOver() && !hasLosses_ && std::ranges::none_of(cluster_.members, awaitsBootstrap) &&
          std::ranges::all_of(states_, [](const auto& each) { return each.second.hasOpened; });
@@ -146,6 +160,7 @@ void Faults::addMember() {
     return;
   const std::vector<std::string> others = cluster_.addresses();
   SimulatedMember& member = cluster_.newMember();
+  timeline_.note(member.name() + " is new");
   manage(member);
   if (timeline_.oneIn(2)) {
     member.settings.join = others;
@@ -182,7 +197,8 @@ void Faults::stopOne() {
   if (!member.isAwake()) return;
   ++timeline_.counters["clean stops"];
   burst_(member);
-  member.stop();
+  timeline_.note(member.name() + " gets SIGTERM");
+  member.terminate();
 }
 
 }  // namespace raft::node::simulator

@@ -14,10 +14,12 @@ namespace raft::node::simulator {
 
 class Faults : private Nemesis {
  public:
-  // Starts the founders. Faults follow until `end`, and none lasts beyond it. Members that are down
-  // are started again, also later. `burst` has clients call at a member.
-  Faults(Swarm& swarm, Time end, std::function<void(SimulatedMember&)> burst);
+  // Starts the founders, and each member that goes down. `burst` has clients call at a member.
+  explicit Faults(
+      Swarm& swarm, std::function<void(SimulatedMember&)> burst = [](SimulatedMember&) {});
 
+  // Injects the swarm's faults and `more` until `end`.
+  void injectUntil(Time end, const Actions& more = {});
   // After the faults, all members know this version and allow it.
   MachineVersion newestVersion() const { return newestVersion_; }
   void endRestarts() { restarts_ = false; }
@@ -26,6 +28,8 @@ class Faults : private Nemesis {
   // One more fault, for a cluster that has recovered: among other faults, a fetch seldom meets one
   // at a given block. It runs the timeline, and does nothing if that member leads.
   void breakFetchHalfway(SimulatedMember& member);
+  // The same for a command that takes seconds on the links.
+  void stallCommit();
   // Whether it must be a member at the end: it is a founder or has asked to join, and nobody has
   // tried to remove it.
   static bool mustBeMember(const SimulatedMember& member);
@@ -41,6 +45,8 @@ class Faults : private Nemesis {
   void manage(SimulatedMember& member);
   void restartLater(SimulatedMember& member);
   void start(SimulatedMember& member);
+  Result<> startUnderFaults(SimulatedMember& member);
+  Result<> startFromCopy(SimulatedMember& member);
   void onRefusal(SimulatedMember& member, const Error& error);
   void move(SimulatedMember& member);
   void endFaults();
@@ -59,7 +65,6 @@ class Faults : private Nemesis {
   void onFetchStarted(SimulatedMember& member);
   void harmFetch(SimulatedMember& member);
   void interruptFetch(const SimulatedMember& member);
-  void keepChangingLayouts();
 
   // faults_of_hosts.cpp
   void flood();
@@ -69,6 +74,7 @@ class Faults : private Nemesis {
   void askTheImpossible();
 
   // faults_of_members.cpp
+  void addLearner();
   void wipeDisk();
   void wipeDuringBootstrap();
   void emptyStrandedFounders();
@@ -81,7 +87,6 @@ class Faults : private Nemesis {
 
   // faults_of_programs.cpp
   void drawProgram(SimulatedMember& member);
-  void giveFoundersData();
   void upgradeOne();
   void upgradeAll();
   void rollBackOne();
@@ -93,11 +98,12 @@ class Faults : private Nemesis {
   // faults_of_load.cpp
   void slowLinks();
   void applyLong();
+  void lengthenTurns();
 
   bool mayMove() const;
 
   MachineVersion newestVersion_;
-  bool hasDigest_ = !swarm_.has("no digest");
+  bool hasDigest_ = !swarm_.has("plain class");
   bool hasStoresOnDisk_ = swarm_.has("stores on disk");
   bool hasCorrupted_ = false;
   bool hasLosses_ = false;

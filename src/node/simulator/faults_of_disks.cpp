@@ -22,6 +22,14 @@ void Nemesis::failDisk() {
   endDiskFaultLater(member, isSync ? " may fail a sync" : " may fail a write");
 }
 
+void Nemesis::failStoreSync() {
+  SimulatedMember& member = victim();
+  if (!member.keepsState || !member.store.syncs) return;
+  member.store.failsNextSync = true;
+  timeline_.after(drawDuration(member.name() + "'s store may fail a sync"),
+                  [&member] { member.store.failsNextSync = false; });
+}
+
 void Nemesis::fillDisk() {
   SimulatedMember& member = victim();
   const std::uint64_t room = timeline_.oneIn(2) ? 0 : timeline_.random.below(2000);

@@ -64,15 +64,6 @@ void Faults::interruptFetch(const SimulatedMember& member) {
   timeline_.oneIn(3) ? cluster_.network.reset(member.number()) : leader->crash(Crash::Kill);
 }
 
-// As the order of a hash table does, this changes the bytes of a snapshot and not its meaning.
-void Faults::keepChangingLayouts() {
-  timeline_.after(timeline_.upTo(100ms), [this] {
-    for (SimulatedMember& member : cluster_.members)
-      member.contents.paddingBytes = timeline_.random.below(40);
-    keepChangingLayouts();
-  });
-}
-
 void Faults::breakFetchHalfway(SimulatedMember& member) {
   SimulatedMember* leader = cluster_.leader();
   if (leader == nullptr || leader == &member || !leader->isAwake()) return;
@@ -91,7 +82,7 @@ void Faults::breakFetchHalfway(SimulatedMember& member) {
   leader->jobTime = jobTime;
   if (timeline_.now() >= until) return;
   timeline_.note("the fetch of " + member.name() + " breaks halfway");
-  ++timeline_.counters["fetches broken halfway"];
+  swarm_.strikes("broken fetch");
   switch (timeline_.random.below(5)) {
     case 0: leader->folder.failNextRead(); break;
     case 1: flipBitIn(*leader, wal::snapshotPrefix); break;

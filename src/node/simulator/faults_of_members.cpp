@@ -1,6 +1,6 @@
-// Members that are lost for good: a wiped disk, and spares that join and vanish.
+// Members that stay learners, or are lost for good: a wiped disk, and spares that join and vanish.
 //
-// A run has at most one such fault, in a cluster that is whole, and no removal or move beside it.
+// A run has at most one such loss, in a cluster that is whole, and no removal or move beside it.
 // So the members that are left must be a majority.
 #include <algorithm>
 
@@ -13,7 +13,7 @@ namespace raft::node::simulator {
 bool Faults::mayLoseMembers(std::uint64_t fewest) const {
   const std::uint64_t size = cluster_.members.size();
   const auto isWhole = [&](const SimulatedMember& member) {
-    if (!member.isAwake() || member.mayStop || member.contents.commands == 0) return false;
+    if (!member.isAwake() || member.mayStop || !member.isEstablished()) return false;
     const std::vector<MemberStatus> listed = member.status().members;
     return listed.size() == size && std::ranges::all_of(listed, [](const MemberStatus& each) {
              return each.isVoter && each.isConnected;
@@ -37,13 +37,40 @@ void Faults::lose(SimulatedMember& member) {
   member.crash(anyCrash());
 }
 
+// A newcomer that would raise the majority gets no vote while a voter is away. When that one
+// returns, the leader is left with the learner alone, who must count for nothing.
+void Faults::addLearner() {
+  SimulatedMember* leader = cluster_.leader();
+  if (cluster_.members.size() != 3 && cluster_.members.size() != 5) return;
+  if (leader == nullptr || !mayLoseMembers(3)) return retry(&Faults::addLearner);
+  swarm_.strikes("long learner");
+  const SimulatedMember& absent = cluster_.members[leader->number() % cluster_.members.size()];
+  const std::vector<std::string> others = cluster_.addresses();
+  SimulatedMember& learner = cluster_.newMember();
+  learner.settings.join = others;
+  manage(learner);
+  const Duration stay = timeline_.upTo(end_ - timeline_.now());
+  timeline_.note(
+      words(learner.name(), " joins, and ", absent.name(), " is away for ", stay / 1ms, " ms"));
+  cluster_.isolate(absent, stay);
+  timeline_.after(stay - (stay / 100), [this, leader, &learner] {
+    if (isOver()) return;
+    const Duration cut = drawDuration(leader->name() + " reaches only " + learner.name());
+    for (const SimulatedMember& other : cluster_.members) {
+      if (&other == leader || &other == &learner) continue;
+      cluster_.separate(*leader, other, cut);
+      cluster_.separate(learner, other, cut);
+    }
+  });
+}
+
 // Another simulated member plays the same machine with its empty disk.
 void Faults::wipeDisk() {
   if (!mayLoseMembers(3)) return retry(&Faults::wipeDisk);
   hasLosses_ = true;
   SimulatedMember& old = victim();
   timeline_.note(old.name() + " loses its disk");
-  ++timeline_.counters["disks wiped"];
+  swarm_.strikes("lost disk");
   if (!old.settings.bootstrap.empty()) return restartEmpty(old);
   const ServerId id = old.status().id;
   lose(old);
@@ -82,7 +109,7 @@ void Faults::wipeDuringBootstrap() {
     return;
   hasLosses_ = true;
   timeline_.note(old.name() + " loses its disk");
-  ++timeline_.counters["disks wiped during a bootstrap"];
+  swarm_.strikes("wipe in a bootstrap");
   restartEmpty(old);
   timeline_.at(end_ + 5s, [this] { emptyStrandedFounders(); });
 }
@@ -110,7 +137,7 @@ void Faults::restartEmpty(SimulatedMember& old) {
   // The operator has kept the list up to date.
   for (const SimulatedMember& member : cluster_.members) {
     std::vector<std::string>& list = successor.settings.bootstrap;
-    if (old.contents.commands != 0 && std::ranges::count(list, member.settings.address) == 0)
+    if (old.isEstablished() && std::ranges::count(list, member.settings.address) == 0)
       list.push_back(member.settings.address);
   }
   manage(successor);
@@ -126,6 +153,7 @@ void Faults::restartEmpty(SimulatedMember& old) {
 void Faults::addVanishingSpares() {
   if (!mayLoseMembers(2)) return retry(&Faults::addVanishingSpares);
   hasLosses_ = true;
+  swarm_.strikes("vanishing spares");
   addVanishingSpare(3);
   timeline_.at(end_, [this] {
     keepRemoving([this](const MemberStatus& each) { return spares_.contains(each.address); });
@@ -137,7 +165,6 @@ void Faults::addVanishingSpare(std::uint32_t left) {
   const std::vector<std::string> others = cluster_.addresses();
   SimulatedMember& spare = cluster_.newMember();
   spare.settings.join = others;
-  spare.knownVersion = newestVersion_;
   spare.mayStop = true;
   spares_.insert(spare.settings.address);
   std::ignore = spare.start();

@@ -19,27 +19,20 @@ void flipBitInMemory(Timeline& timeline, SimulatedMember& member, Time end) {
 
 void Faults::drawProgram(SimulatedMember& member) {
   member.mayDiffer = hasCorrupted_;
+  if (!swarm_.has("versions")) return;
   member.knownVersion = 1 + timeline_.random.below(newestVersion_.value);
   if (timeline_.oneIn(10)) member.settings.maxVersion = 1;
-}
-
-void Faults::giveFoundersData() {
-  cluster_.checks.firstState = 1 + timeline_.random.below(1000);
-  for (SimulatedMember& member : cluster_.members) {
-    member.keepsState = member.losesCommits = true;
-    member.store.commits = {{.firstState = cluster_.checks.firstState}};
-  }
-  ++timeline_.counters["clusters that begin with data"];
 }
 
 // The time goes back only after a majority's clocks were ahead, which jumpClock() seldom achieves.
 void Faults::crashAfterSetTime() {
   const TimeChecks& time = cluster_.checks.time;
   const bool isLate = timeline_.now() + 1s >= end_;
-  const bool isAhead = time.lastTime() > time.trueTime() + 30min;
+  const bool isAhead = time.lastStamp() > time.trueTime() + 30min;
   for (SimulatedMember& member : cluster_.members) member.wallOffset = isLate || isAhead ? 0h : 1h;
   if (isLate) return;
   if (!isAhead) return timeline_.after(100ms, [this] { crashAfterSetTime(); });
+  swarm_.strikes("crash after setTime");
   timeline_.after(400ms, [this] {
     if (SimulatedMember* asked = awakeMember()) asked->setTime(2s);
   });
@@ -66,7 +59,7 @@ void Faults::upgradeAll() {
   for (SimulatedMember& member : cluster_.members) {
     if (member.knownVersion == newestVersion_) continue;
     timeline_.after(timeline_.upTo(1s), [this, &member] {
-      if (isOver()) return;
+      if (isOver() || !swarm_.strikes("upgrade of all")) return;
       upgrade(member);
       restart(member);
     });

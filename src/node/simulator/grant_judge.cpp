@@ -8,7 +8,8 @@ namespace raft::node::simulator {
 
 void GrantJudge::beforeStart(SimulatedMember& member) {
   Voter& voter = voters_[member.number()];
-  voter = {.boundUntil = voter.boundUntil};
+  // An unchecked member may have got another directory.
+  voter = {.boundUntil = member.isChecked ? voter.boundUntil : Time()};
 }
 
 void GrantJudge::afterTurn(const SimulatedMember& member) {
@@ -17,7 +18,6 @@ void GrantJudge::afterTurn(const SimulatedMember& member) {
 }
 
 void GrantJudge::sent(const SimulatedMember& member, const Packet& packet) {
-  if (!member.isChecked) return;
   if (const auto* request = std::get_if<LeaseRequest>(&packet))
     askedAt_.try_emplace({request->term, request->sentAt}, timeline_.now());
   if (const auto* grant = std::get_if<LeaseGrant>(&packet)) granted(member, *grant);
@@ -51,7 +51,7 @@ void GrantJudge::stepped(const SimulatedMember& member, const Effects& effects,
 void GrantJudge::checkHolders() {
   for (const SimulatedMember& member : cluster_.members) {
     const Node* node = member.runningNode();
-    if (node == nullptr || !node->holdsLease()) continue;
+    if (node == nullptr || !member.isChecked || !node->holdsLease()) continue;
     ServerSet bound{member.lastId()};
     for (const SimulatedMember& other : cluster_.members) {
       if (timeline_.now() < voters_[other.number()].boundUntil) bound.insert(other.lastId());

@@ -76,7 +76,7 @@ void checkViewOf(const SimulatedMember& member, const ServerSet& sick, Timeline&
 void checkThatOnlyStoringMembersCount(Cluster& cluster, std::vector<SimulatedMember*> members) {
   Timeline& timeline = cluster.timeline;
   if (members.size() < 3 || members.size() % 2 == 0 || !areSettledVoters(cluster, members)) return;
-  ++timeline.counters["sick minorities"];
+  ++timeline.counters["sick minority"];
   const std::vector<SimulatedMember*> all = members;
   SickDisks disks(timeline);
   ServerSet sick;

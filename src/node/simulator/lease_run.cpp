@@ -1,7 +1,5 @@
 // Seeded runs that depose one leader after another, among members with unequal timeouts. Several
 // faults come within one lease, which they seldom do in the other runs.
-#include <array>
-
 #include "node/simulator/nemesis.h"
 #include "node/simulator/run.h"
 
@@ -12,14 +10,15 @@ namespace {
 class LeaseRun {
  public:
   explicit LeaseRun(std::uint64_t seed)
-      : cluster_(seed, seed % 4 == 0 ? 5 : 3), swarm_(cluster_, seed, Profile::Leases) {
+      : cluster_(seed, drawFounders(seed, Profile::Leases)),
+        swarm_(cluster_, seed, Profile::Leases) {
     cluster_.network.mayDropDials = false;
   }
 
   const Timeline& timeline() const { return timeline_; }
   void play() {
     for (SimulatedMember& member : cluster_.members) start(member);
-    nemesis_.begin(2s);
+    nemesis_.begin(endOfFaults, 2s);
     for (int round = 0; round < 3; ++round) {
       timeline_.runUntil([this] { return cluster_.leader() != nullptr; }, 5s);
       callFor(timeline_.upTo(600ms));
@@ -40,10 +39,6 @@ class LeaseRun {
   static constexpr Time endOfFaults = 3s;  // of the swarm
 
   void start(SimulatedMember& member) {
-    constexpr std::array timeouts{150ms, 300ms, 800ms};
-    constexpr std::array syncTimes{0ms, 0ms, 0ms, 40ms};
-    member.settings.electionTimeout = timeline_.oneOf(timeouts);
-    member.syncTime = timeline_.oneOf(syncTimes);
     if (const Result<> started = member.start(); !started) timeline_.fail(started.error().message);
   }
 
@@ -59,9 +54,12 @@ class LeaseRun {
   }
 
   void depose(SimulatedMember& leader) {
-    if (leader.isAwake() && timeline_.oneIn(4)) transferLate(leader);
+    if (leader.isAwake() && timeline_.oneIn(4)) {
+      const Duration delay = nemesis_.delayTransferOf(leader);
+      timeline_.run(delay + timeline_.upTo(50ms));
+    }
     if (timeline_.oneIn(3)) restartFollowersOf(leader);
-    cutOff(leader);
+    nemesis_.cutOff(leader);
     if (timeline_.oneIn(3)) restartFollowersOf(leader);
   }
 
@@ -76,33 +74,10 @@ class LeaseRun {
     }
   }
 
-  // The TimeoutNow may arrive after the leader has aborted the transfer.
-  void transferLate(SimulatedMember& leader) {
-    const SimulatedMember& next = timeline_.oneOf(cluster_.members);
-    const Duration delay = timeline_.upTo(longestFault);
-    cluster_.network.hold(leader.number(), next.number(), delay);
-    cluster_.network.hold(next.number(), leader.number(), delay + 100ms);
-    leader.transfer(next.lastId(), 100ms);
-    timeline_.run(delay + timeline_.upTo(50ms));
-  }
-
-  void cutOff(SimulatedMember& leader) {
-    Network& network = cluster_.network;
-    const Duration duration = timeline_.upTo(longestFault);
-    timeline_.note(words(leader.name(), " is cut off for up to ", duration / 1ms, " ms"));
-    if (timeline_.oneIn(2)) leader.pause(duration);
-    if (timeline_.oneIn(2)) network.reset(leader.number(), duration);  // a false hint of a crash
-    for (const SimulatedMember& other : cluster_.members) {
-      if (timeline_.oneIn(4)) continue;
-      network.hold(leader.number(), other.number(), timeline_.oneIn(4) ? duration / 2 : duration);
-      network.hold(other.number(), leader.number(), timeline_.oneIn(2) ? duration / 4 : duration);
-    }
-  }
-
   Cluster cluster_;
   Timeline& timeline_ = cluster_.timeline;
   Swarm swarm_;
-  Nemesis nemesis_{swarm_, endOfFaults};
+  Nemesis nemesis_{swarm_};
   std::uint64_t values_ = 0;
 };
 

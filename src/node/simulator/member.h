@@ -15,6 +15,7 @@
 #include "node/simulator/disk_store.h"
 #include "node/simulator/judge.h"
 #include "node/simulator/network.h"
+#include "node/simulator/service.h"
 #include "node/simulator/whole_entries.h"
 #include "wal/memory_folder_test_support.h"
 
@@ -41,7 +42,7 @@ class SimulatedMember final : private Host, private Endpoint {
   void crash(Crash crash);
   // The member crashes after so many file operations: from now on, or in the next job of `worker`.
   void crashAfter(std::uint64_t operations, Crash crash, std::optional<Worker> worker = {});
-  // The member is killed within the next such call of its store.
+  // The member crashes within the next such call of its store.
   void killIn(StoreCall call) { fatalCall_ = call; }
   void cancelCrash();
   void pause(Duration duration);
@@ -55,11 +56,21 @@ class SimulatedMember final : private Host, private Endpoint {
   void stall(Worker worker, Duration duration);
   // Begins a clean stop. The member is down once its node has stopped.
   void stop();
+  // The same, but through its service if it has one.
+  void terminate() { service != nullptr ? service->stop() : stop(); }
   // Checks that its store makes no difference to a recovery. Requires that it is down.
   void checkRecovery();
 
   // A new object of its class, on its store.
   std::unique_ptr<machine::Machine> newMachine();
+  // An empty one in memory, with a digest, that no check watches.
+  std::unique_ptr<machine::Machine> blankMachine(MachineVersion known) const;
+  // What such a machine gives in this member's state. Requires that its node has its machine.
+  std::uint64_t digest() const;
+  // Whether it has applied more than the founding of its cluster.
+  bool isEstablished() const {
+    return service != nullptr ? status().version > MachineVersion{1} : contents.commands != 0;
+  }
 
   // These require isAwake(). `then` runs within the callback.
   FutureResult<std::string> call(const ClientRequest& request, Duration timeout,
@@ -123,12 +134,11 @@ class SimulatedMember final : private Host, private Endpoint {
   std::function<void(LinkId, std::string&)> onReceive = [](LinkId, std::string&) {};
   // If it is set, each start draws `leaseReads` from it, and the rate of the lease's clock.
   std::optional<Random> leaseDraws = {};
-  Duration suspendedFor = {};  // only bootTime() has seen this time pass
+  std::vector<Duration> timeoutDraws = {};  // each start draws its election timeout from these
+  Duration suspendedFor = {};               // only bootTime() has seen this time pass
 
-  // For a service on the member's loop, such as the Redis server.
+  Service* service = nullptr;
   std::function<std::unique_ptr<machine::Machine>()> makeMachine = {};  // in place of a Store
-  std::function<void()> beforeTurn = [] {};
-  std::function<void()> afterTurn = [] {};
   std::function<void(const Event&)> onEvent = [](const Event&) {};
   // Null while the member is down or starts.
   Node* runningNode() const { return isUp() ? process_->node.get() : nullptr; }

@@ -4,6 +4,15 @@
 
 namespace raft::node::simulator {
 
+namespace {
+
+template <class Class>
+std::unique_ptr<machine::Machine> machineOf(const auto&... arguments) {
+  return std::make_unique<machine::MachineOf<Class>>([=] { return Class(arguments...); });
+}
+
+}  // namespace
+
 template <class M>
 std::unique_ptr<machine::Machine> SimulatedMember::newMachineOf() {
   const Store::ApplyObserver observer = [this, known = knownVersion](const Applied& applied) {
@@ -15,35 +24,38 @@ std::unique_ptr<machine::Machine> SimulatedMember::newMachineOf() {
     beBusy(longApplies.front());
     longApplies.pop_front();
   };
-  if (keepsState && !store.tellsOfData) {
-    return std::make_unique<machine::MachineOf<WithoutHasData<M>>>(
-        [this, observer, known = knownVersion] {
-          return WithoutHasData<M>(known, contents, observer, store);
-        });
-  }
-  if (keepsState && store.syncs) {
-    return std::make_unique<machine::MachineOf<Syncing<M>>>([this, observer, known = knownVersion] {
-      return Syncing<M>(known, contents, observer, store);
-    });
-  }
-  if (keepsState) {
-    return std::make_unique<machine::MachineOf<OnDisk<M>>>([this, observer, known = knownVersion] {
-      return OnDisk<M>(known, contents, observer, store);
-    });
-  }
-  return std::make_unique<machine::MachineOf<M>>(
-      [this, observer, known = knownVersion] { return M(known, contents, observer); });
+  if (!keepsState) return machineOf<M>(knownVersion, std::ref(contents), observer);
+  const auto onDisk = [&]<class Class>(std::type_identity<Class>) {
+    const auto open = std::ref(contents);
+    const auto file = std::ref(store);
+    return store.syncs ? machineOf<Syncing<Class>>(knownVersion, open, observer, file)
+                       : machineOf<Class>(knownVersion, open, observer, file);
+  };
+  return store.tellsOfData ? onDisk(std::type_identity<OnDisk<M>>())
+                           : onDisk(std::type_identity<WithoutHasData<M>>());
+}
+
+std::unique_ptr<machine::Machine> SimulatedMember::blankMachine(MachineVersion known) const {
+  if (service != nullptr) return service->blankMachine();
+  return std::make_unique<machine::MachineOf<Store>>([known, own = std::make_shared<Contents>()] {
+    return Store(known, *own, [](const Applied&) {});
+  });
+}
+
+std::uint64_t SimulatedMember::digest() const {
+  return service != nullptr ? process_->machine->digest().value_or(0) : contents.digest();
 }
 
 std::unique_ptr<machine::Machine> SimulatedMember::newMachine() {
+  if (makeMachine) return makeMachine();
   store.onCall = [this](StoreCall call) {
     if (call != fatalCall_ || storeAtKill_ || !isUp()) return;
     timeline_.note(name() + " dies in a call of its store");
     ++timeline_.counters["kills in a store"];
     storeAtKill_ = store;
-    crashAfter(0, Crash::Kill);
+    crashAfter(0, call == StoreCall::Sync || timeline_.oneIn(3) ? Crash::Kill : Crash::PowerCut);
   };
-  if (!hasDigest) return newMachineOf<StoreWithoutDigest>();
+  if (!hasDigest) return newMachineOf<PlainStore>();
   return timeline_.oneIn(2) ? newMachineOf<Store>() : newMachineOf<FreezingStore>();
 }
 
@@ -77,18 +89,24 @@ void SimulatedMember::loseCommits() {
 void SimulatedMember::checkRecovery() {
   const auto recoveredWith = [&](StoreFile file, bool mayBeRefused) {
     Contents found;
-    machine::MachineOf<OnDisk<Store>> machine(
-        [&] { return OnDisk<Store>(knownVersion, found, [](const Applied&) {}, file); });
-    const auto survivor = readSurvivor(folder, machine);
+    const Store::ApplyObserver nobody = [](const Applied&) {};
+    const auto machine =
+        store.tellsOfData
+            ? machineOf<OnDisk<Store>>(knownVersion, std::ref(found), nobody, std::ref(file))
+            : machineOf<WithoutHasData<Store>>(knownVersion, std::ref(found), nobody,
+                                               std::ref(file));
+    const auto survivor = readSurvivor(folder, *machine);
     if (!survivor && !(mayBeRefused && survivor.error().message.contains("it had synced")))
       timeline_.fail(name() + " cannot be recovered: " + survivor.error().message);
-    const std::tuple state(found.commands, found.values, found.timeSets, found.firstState);
+    const std::tuple state(found.commands, found.values, hasDigest ? found.timeSets : 0,
+                           found.firstState);
     return survivor ? std::optional(state) : std::nullopt;
   };
   const auto whole = recoveredWith(store, false);
   loseCommits();
   ++timeline_.counters["recoveries from a store"];
-  const auto refilled = recoveredWith({}, store.hasSynced);
+  const Contents first{.firstState = store.isSeeded ? checks_.firstState : 0};
+  const auto refilled = recoveredWith({.commits = {first}}, store.hasSynced);
   if (!refilled) ++timeline_.counters["lost stores refused"];
   if (recoveredWith(store, false) != whole || (refilled && refilled != whole))
     timeline_.fail(name() + " recovers another state with its store than without");

@@ -6,16 +6,18 @@
 
 namespace raft::node::simulator {
 
-Nemesis::Nemesis(Swarm& swarm, Time end, std::function<void(SimulatedMember&)> burst)
-    : swarm_(swarm), end_(end), burst_(std::move(burst)) {}
+Nemesis::Nemesis(Swarm& swarm, std::function<void(SimulatedMember&)> burst)
+    : swarm_(swarm), burst_(std::move(burst)) {}
 
-void Nemesis::begin(Duration maxGap, const Actions& more) {
+void Nemesis::begin(Time end, Duration maxGap, const Actions& more) {
+  if (swarm_.strikes("no fault")) return;
+  end_ = end;
+  faults_.clear();
   for (const Actions& some : {swarm_.actionsOf(*this), more}) {
     for (const auto& fault : some)
       faults_.insert(faults_.end(), 1 + timeline_.random.below(3), fault);
   }
-  if (faults_.empty() || swarm_.has("no fault")) return;
-  next(maxGap);
+  if (!faults_.empty()) next(maxGap);
   timeline_.at(end_, [this] {
     for (SimulatedMember& member : cluster_.members) member.cancelCrash();
   });
@@ -70,6 +72,16 @@ void Nemesis::crashAllInJobs() {
   }
 }
 
+// The first operation of most jobs is a write, and the second its sync.
+void Nemesis::tearWrite() {
+  for (SimulatedMember& member : cluster_.members) {
+    if (timeline_.oneIn(3)) continue;
+    timeline_.note(member.name() + " will lose power in a write");
+    member.crashAfter(1, Crash::PowerCut, Worker::Log);
+    burst_(member);
+  }
+}
+
 // The second process reads what the first has not synced.
 void Nemesis::crashTwice() {
   SimulatedMember& member = victim();
@@ -82,11 +94,18 @@ void Nemesis::crashTwice() {
 
 void Nemesis::killInStore() {
   constexpr std::array calls{StoreCall::Apply, StoreCall::Commit, StoreCall::Load};
-  const StoreCall call = timeline_.oneOf(calls);
-  victim().killIn(call);
+  killIn(timeline_.oneOf(calls));
 }
 
-void Nemesis::killInSync() { victim().killIn(StoreCall::Sync); }
+void Nemesis::killInSync() { killIn(StoreCall::Sync); }
+
+void Nemesis::killIn(StoreCall call) {
+  SimulatedMember& member = victim();
+  if (!member.keepsState) return;
+  timeline_.note(member.name() + " will be killed in a call of its store");
+  if (call == StoreCall::Load) leaveBehind(member);
+  member.killIn(call);
+}
 
 // Time and the network.
 
@@ -183,6 +202,7 @@ void Nemesis::garbleBytes() {
   SimulatedMember& member = victim();
   member.onReceive = [this, &member, isDone = false](LinkId, std::string& bytes) mutable {
     if (std::exchange(isDone, true) || isOver()) return;
+    swarm_.strikes("garbled bytes");
     timeline_.note("a bit flips on the way to " + member.name());
     timeline_.oneOf(bytes) ^= 1;
   };
@@ -195,6 +215,38 @@ void Nemesis::feignCrash() {
   const Duration duration = drawDuration(member->name() + " seems to have crashed");
   cluster_.network.reset(member->number(), duration);
   if (timeline_.oneIn(2)) cluster_.network.holdAllFrom(member->number(), duration);
+}
+
+void Nemesis::delayTransfer() {
+  SimulatedMember* leader = cluster_.leader();
+  if (leader != nullptr && leader->isAwake()) delayTransferOf(*leader);
+}
+
+// The TimeoutNow may arrive after the leader has aborted the transfer.
+Duration Nemesis::delayTransferOf(SimulatedMember& leader) {
+  const SimulatedMember& next = timeline_.oneOf(cluster_.members);
+  const Duration delay = timeline_.upTo(1500ms);
+  cluster_.network.hold(leader.number(), next.number(), delay);
+  cluster_.network.hold(next.number(), leader.number(), delay + 100ms);
+  leader.transfer(next.lastId(), 100ms);
+  return delay;
+}
+
+void Nemesis::cutOffLeader() {
+  if (SimulatedMember* leader = cluster_.leader()) cutOff(*leader);
+}
+
+void Nemesis::cutOff(SimulatedMember& leader) {
+  Network& network = cluster_.network;
+  const Duration duration = timeline_.upTo(1500ms);
+  timeline_.note(words(leader.name(), " is cut off for up to ", duration / 1ms, " ms"));
+  if (leader.isUp() && timeline_.oneIn(2)) leader.pause(duration);
+  if (timeline_.oneIn(2)) network.reset(leader.number(), duration);  // a false hint of a crash
+  for (const SimulatedMember& other : cluster_.members) {
+    if (timeline_.oneIn(4)) continue;
+    network.hold(leader.number(), other.number(), timeline_.oneIn(4) ? duration / 2 : duration);
+    network.hold(other.number(), leader.number(), timeline_.oneIn(2) ? duration / 4 : duration);
+  }
 }
 
 // Random choices.
@@ -210,7 +262,7 @@ SimulatedMember* Nemesis::awakeMember() {
 }
 
 Duration Nemesis::drawDuration(const std::string& what) {
-  const Duration duration = swarm_.has("long faults") && timeline_.oneIn(4)
+  const Duration duration = timeline_.oneIn(4) && swarm_.strikes("long fault")
                                 ? timeline_.upTo(8s)
                                 : std::min(timeline_.upTo(2s), end_ - timeline_.now());
   timeline_.disturb(duration);

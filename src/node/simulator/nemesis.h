@@ -12,18 +12,21 @@ class Nemesis {
  public:
   using Actions = std::vector<std::function<void()>>;
 
-  // No fault begins after `end`. `burst` has clients call at a member.
-  Nemesis(
-      Swarm& swarm, Time end,
-      std::function<void(SimulatedMember&)> burst = [](SimulatedMember&) {});
+  // `burst` has clients call at a member.
+  explicit Nemesis(
+      Swarm& swarm, std::function<void(SimulatedMember&)> burst = [](SimulatedMember&) {});
   Nemesis(const Nemesis&) = delete;
 
-  // Injects the swarm's faults and `more`, at most `maxGap` apart. It restarts no member.
-  void begin(Duration maxGap, const Actions& more = {});
+  // Injects the swarm's faults and `more` until `end`, at most `maxGap` apart. It restarts no
+  // member.
+  void begin(Time end, Duration maxGap, const Actions& more = {});
   // Call it before a start. It may plan a fault for that.
   void harmStart(SimulatedMember& member);
   // Picks a member, with a bias towards the leader.
   SimulatedMember& victim();
+  // For a run that chooses the moment. The first returns how long the delay lasts.
+  Duration delayTransferOf(SimulatedMember& leader);
+  void cutOff(SimulatedMember& leader);
 
  protected:
   friend struct Rows;
@@ -32,9 +35,11 @@ class Nemesis {
   void crashSeveral();
   void crashInJob();
   void crashAllInJobs();
+  void tearWrite();
   void crashTwice();
   void killInStore();
   void killInSync();
+  void killIn(StoreCall call);
   void leaveBehind(SimulatedMember& member);
   void pause();
   void suspend();
@@ -45,11 +50,14 @@ class Nemesis {
   void breakConnections();
   void garbleBytes();
   void feignCrash();
+  void delayTransfer();
+  void cutOffLeader();
   void jumpClock();
   void bootWithClockAhead();
 
   // faults_of_disks.cpp
   void failDisk();
+  void failStoreSync();
   void fillDisk();
   void endDiskFaultLater(SimulatedMember& member, const std::string& what);
   void slowDisk();
@@ -73,7 +81,7 @@ class Nemesis {
   Swarm& swarm_;
   Cluster& cluster_ = swarm_.cluster;
   Timeline& timeline_ = cluster_.timeline;
-  Time end_;
+  Time end_ = {};
   std::function<void(SimulatedMember&)> burst_;
 
  private:

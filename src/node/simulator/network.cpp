@@ -63,6 +63,7 @@ void Network::connect(Connection& connection) {
   if (listener == listeners_.end() ||
       timeline_.now() < refusingUntil_[listener->second->number()]) {
     const bool isDropped = mayDropDials && timeline_.oneIn(8);
+    if (isDropped) timeline_.disturb();
     return end({&connection, 0}, isDropped ? CloseNotice::Never : CloseNotice::Immediate);
   }
   Endpoint& to = *listener->second;

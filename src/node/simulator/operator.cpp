@@ -19,7 +19,7 @@ Settings drawOperatorsSettings(Random random) {
   return {.snapshotAfterBytes = std::uint64_t{200} << random.below(5),
           .segmentBytes = std::uint64_t{1024} << random.below(3),
           .blockBytes = 512,
-          .reserveBytes = 1024};
+          .reserveBytes = 0};
 }
 
 }  // namespace
@@ -29,19 +29,19 @@ Operator::Operator(std::uint64_t seed)
       swarm_(cluster_, seed, Profile::Operator) {
   swarm_.causes.onMixUp();
   while (pool_.size() < addressesInPool) pool_.push_back(cluster_.newAddress());
-  constexpr std::array sizes{1, 2, 3, 3, 3, 3, 3, 5};
-  configurations_[0].list.assign(pool_.begin(), pool_.begin() + timeline_.oneOf(sizes));
+  configurations_[0].list.assign(pool_.begin(),
+                                 pool_.begin() + drawFounders(seed, Profile::Operator));
   configurations_[1].list = drawList();
-  constexpr std::array passwords{"", "", "one", "other"};
+  constexpr std::array passwords{"", "one", "other"};
   for (const Side side : {Side::Production, Side::Staging}) {
     Configuration& configuration = configurations_[std::to_underlying(side)];
-    configuration.password = timeline_.oneOf(passwords);
+    if (swarm_.has("password")) configuration.password = timeline_.oneOf(passwords);
     for (const std::string& address : configuration.list) newVolume(side, address);
   }
   constexpr std::array weights{1, 2, 6};
   for (const Step& step : swarm_.actionsOf<Volume&>(*this))
     steps_.insert(steps_.end(), timeline_.oneOf(weights), step);
-  if (swarm_.has("odd starts")) oddStarts_ = timeline_.oneOf(weights);
+  if (swarm_.strikes("odd starts")) oddStarts_ = timeline_.oneOf(weights);
 }
 
 void Operator::play() {
@@ -50,6 +50,7 @@ void Operator::play() {
   wait(2s);
   for (const auto& sequence : swarm_.actionsOf(*this)) sequence();
   for (std::uint64_t left = 3 + timeline_.random.below(14); left > 0 && !isOver(); --left) {
+    if (timeline_.oneIn(8)) sufferFaults();
     takeRandomStep();
     wait(timeline_.upTo(timeline_.oneIn(2) ? 300ms : 2s));
   }
@@ -72,6 +73,13 @@ void Operator::takeRandomStep() {
     start(*volume);
     if (timeline_.oneIn(4)) wait(timeline_.upTo(1500ms));
   }
+}
+
+// The next steps meet what these leave behind, such as a torn log.
+void Operator::sufferFaults() {
+  if (swarm_.actionsOf(nemesis_).empty()) return;
+  nemesis_.begin(timeline_.now() + 1s, 1s);
+  wait(1s);
 }
 
 void Operator::keepCalling() {
@@ -170,7 +178,7 @@ void Operator::overwrite(Volume& volume, const Copy& copy) {
   wipe(volume);
   wal::MemoryFolder& folder = volume.member.folder;
   for (const auto& [name, bytes] : copy.files)
-    swarm_.has("unsynced copies") ? folder.putUnsynced(name, bytes) : folder.put(name, bytes);
+    swarm_.strikes("unsynced copies") ? folder.putUnsynced(name, bytes) : folder.put(name, bytes);
   volume.member.store = copy.store;
   if (copy.lineage.lacksFile) swarm_.causes.onDamage(volume.member);
   volume.lineage = copy.lineage;
@@ -265,7 +273,7 @@ void Operator::wipe(Volume& volume) {
   stop(volume);
   timeline_.note(volume.member.name() + " is wiped");
   for (const auto& [name, bytes] : volume.member.folder.files()) volume.member.folder.erase(name);
-  volume.member.store.commits = {Contents()};
+  volume.member.store.commits = {{.firstState = cluster_.checks.firstState}};
   volume.lineage = {volume.lineage.side};
 }
 
@@ -308,13 +316,16 @@ void Operator::changeList(Volume& volume) {
     own.insert(each->member.settings.address);
   configurationOf(volume).list =
       timeline_.oneIn(2) ? drawList() : std::vector(own.begin(), own.end());
+  timeline_.note("the list of " + volume.member.name() + " changes");
 }
 
 void Operator::changePassword(Volume& volume) {
   // Else a later clone could share the old password with members that have not restarted.
   if (configurations_[0].password == configurations_[1].password) return;
   std::string& password = configurationOf(volume).password;
-  if (!password.empty()) password = words("new", ++passwords_);
+  if (password.empty()) return;
+  password = words("new", ++passwords_);
+  timeline_.note("the password of " + volume.member.name() + " changes");
 }
 
 void Operator::remove(Volume& volume) {

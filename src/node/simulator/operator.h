@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "node/simulator/nemesis.h"
 #include "node/simulator/operator_judge.h"
-#include "node/simulator/swarm.h"
 
 namespace raft::node::simulator {
 
@@ -41,6 +41,7 @@ class Operator {
   bool isOver() const { return judge_.isOver() || !timeline_.failure().empty(); }
   void wait(Duration duration);
   void takeRandomStep();
+  void sufferFaults();
   void keepCalling();
   Configuration& configurationOf(const Volume& volume);
   std::vector<Volume*> volumesOf(Side side);
@@ -69,10 +70,13 @@ class Operator {
 
   // operator_sequences.cpp
   void restoreAllButOne();
+  void undoAddition();
   void revertOneVolume();
   void cloneMajority();
   void loseSite();
-  void drill();
+  void rehearse() { recoverCopy(false); }
+  void drill() { recoverCopy(true); }
+  void recoverCopy(bool stopsOriginal);
 
   // operator_remedies.cpp
   void repair();
@@ -85,6 +89,7 @@ class Operator {
   Cluster cluster_;
   Timeline& timeline_ = cluster_.timeline;
   Swarm swarm_;
+  Nemesis nemesis_{swarm_};
   OperatorJudge judge_{timeline_};
   std::vector<std::string> pool_ = {};
   std::array<Configuration, 2> configurations_ = {};  // by Side

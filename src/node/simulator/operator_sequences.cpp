@@ -1,5 +1,6 @@
 // Sequences that lead to the edge of an exemption, and that single steps seldom form.
 #include <algorithm>
+#include <ranges>
 
 #include "node/simulator/operator.h"
 
@@ -24,6 +25,25 @@ void Operator::restoreAllButOne() {
   }
   runAllBut(latecomer);
   runAllBut(nullptr);
+}
+
+// The member that is not restored remembers one that the others never had.
+void Operator::undoAddition() {
+  const std::vector<Volume*> all = volumesOf(Side::Production);
+  if (all.size() < 3 || !isFree(pool_.back()) || volumes_.size() == maxVolumes) return;
+  for (Volume* volume : all) takeCopy(*volume);
+  Volume& added = newVolume(Side::Production, pool_.back());
+  start(added);
+  wait(2s);
+  stop(added);
+  for (Volume* volume : all) stop(*volume);
+  for (Volume* volume : all | std::views::drop(1)) {
+    putBack(*volume);
+    start(*volume);
+  }
+  wait(2s);
+  start(*all[0]);
+  wait(2s);
 }
 
 // A bare majority commits. One of it is reverted, and the other returns at once, or much later.
@@ -82,12 +102,14 @@ void Operator::loseSite() {
   wait(2s);
 }
 
-// The operator rehearses a recovery on a copy, while its original is down and the others serve.
-void Operator::drill() {
+// The operator rehearses a recovery on a copy, while production serves.
+void Operator::recoverCopy(bool stopsOriginal) {
   const std::vector<Volume*> all = volumesOf(Side::Production);
   const auto isUp = [](const Volume* it) { return it->member.isUp(); };
   if (all.size() < 3 || !std::ranges::all_of(all, isUp) || !isFree(pool_.back())) return;
-  stop(*all[0]);
+  if (volumes_.size() == maxVolumes || oddStarts_ != 0) return;
+  wait(4s);  // until a bootstrap is over
+  if (stopsOriginal) stop(*all[0]);
   wait(2s);
   Volume& rehearsal = newVolume(Side::Production, pool_.back());
   overwrite(rehearsal, takeCopy(*all[0]));

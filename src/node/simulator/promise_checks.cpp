@@ -9,9 +9,11 @@ namespace raft::node::simulator {
 
 void PromiseChecks::sent(const SimulatedMember& member, const Packet& packet) {
   const auto* rpc = std::get_if<Rpc>(&packet);
-  if (rpc == nullptr || !member.isChecked) return;
+  const bool mayLackFile = !member.isChecked && causes_.hasDamage(member);
+  if (rpc == nullptr || mayLackFile) return;
   const Decoded<Envelope> envelope = decodeEnvelope(rpc->envelope);
   if (!envelope) return timeline_.fail(member.name() + " sends a broken message");
+  if (member.isChecked) noteOffer(envelope->message);  // else a term may have two leaders
   check(member, *envelope);
 }
 
@@ -29,8 +31,7 @@ wal::Result<PromiseChecks::Synced> PromiseChecks::readSynced(const SimulatedMemb
   return Synced{file->roster.self.id, log->state()};
 }
 
-void PromiseChecks::check(const SimulatedMember& member, const Envelope& envelope) {
-  const Message& message = envelope.message;
+void PromiseChecks::noteOffer(const Message& message) {
   if (const auto* append = std::get_if<AppendEntries::Request>(&message)) {
     Index index = append->prevLogIndex;
     offered_[{append->term, index}] = append->prevLogTerm;
@@ -38,6 +39,10 @@ void PromiseChecks::check(const SimulatedMember& member, const Envelope& envelop
   } else if (const auto* install = std::get_if<InstallSnapshot::Request>(&message)) {
     offered_[{install->term, install->lastIncludedIndex}] = install->lastIncludedTerm;
   }
+}
+
+void PromiseChecks::check(const SimulatedMember& member, const Envelope& envelope) {
+  const Message& message = envelope.message;
   Synced& disk = disks_[member.number()];
   if (termOf(message) == Term{0} || lackOf(disk, envelope) == nullptr) return;
   wal::Result<Synced> read = readSynced(member);

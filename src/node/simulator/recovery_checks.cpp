@@ -70,7 +70,7 @@ class RecoveryTrial {
   }
   machine::Machine& newMachine() {
     if (!member_.keepsState) return make<Store>();
-    return store_.syncs ? make<Syncing<Store>>(store_) : make<OnDisk<Store>>(store_);
+    return store_.syncs ? make<Syncing<OnDisk<Store>>>(store_) : make<OnDisk<Store>>(store_);
   }
   wal::Result<Survivor> read(wal::Folder& folder, Index stopBefore = 0) {
     return readSurvivor(folder, newMachine(), {}, stopBefore);

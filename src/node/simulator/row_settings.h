@@ -67,7 +67,50 @@ inline void sectors(Cluster& cluster, SimulatedMember& member, Random) {
   member.folder.setSectorBytes(cluster.timeline.oneOf(sizes));
 }
 
-inline void noDigest(Cluster&, SimulatedMember& member, Random) { member.hasDigest = false; }
+// Only with a reserve does a member scrub its files.
+inline void reserve(Cluster&, SimulatedMember& member, Random random) {
+  member.settings.reserveBytes = std::uint64_t{1024} * (1 + random.below(3));
+}
+
+inline void smallEntries(Cluster&, SimulatedMember& member, Random random) {
+  member.settings.commandsPerEntry = std::uint32_t{1} << random.below(5);
+}
+
+inline void timedSnapshots(Cluster&, SimulatedMember& member, Random random) {
+  member.settings.snapshotAfterApplying = 1ms * (1 << random.below(12));
+}
+
+inline void timeouts(Cluster&, SimulatedMember& member, Random) {
+  member.timeoutDraws = {150ms, 300ms, 800ms};
+}
+
+inline void latency(Cluster& cluster, SimulatedMember&, Random random) {
+  constexpr std::array latencies{300us, 3000us, 20'000us};
+  cluster.network.latency = latencies.at(random.below(latencies.size()));
+}
+
+inline void workers(Cluster& cluster, SimulatedMember& member, Random) {
+  constexpr std::array jobTimes{200us, 2000us, 10'000us};
+  member.jobTime = cluster.timeline.oneOf(jobTimes);
+}
+
+inline void slowSyncs(Cluster& cluster, SimulatedMember& member, Random) {
+  if (cluster.timeline.oneIn(3)) member.syncTime = cluster.timeline.upTo(40ms);
+}
+
+// The careful operator (faults.h) begins with older programs.
+inline void versions(Cluster&, SimulatedMember& member, Random random) {
+  member.knownVersion = 2 + random.below(2);
+}
+
+// As the order of a hash table does, this changes the bytes of a snapshot and not its meaning.
+inline void layouts(Cluster& cluster, SimulatedMember& member, Random random) {
+  member.contents.paddingBytes = cluster.timeline.random.below(40);
+  cluster.timeline.after(cluster.timeline.upTo(100ms),
+                         [&cluster, &member, random] { layouts(cluster, member, random); });
+}
+
+inline void plainClass(Cluster&, SimulatedMember& member, Random) { member.hasDigest = false; }
 
 // Members without one show what the state must be.
 inline void stores(Cluster& cluster, SimulatedMember& member, Random) {
@@ -76,16 +119,34 @@ inline void stores(Cluster& cluster, SimulatedMember& member, Random) {
   member.store.syncs = !cluster.timeline.oneIn(3);
 }
 
-inline void noHasData(Cluster&, SimulatedMember& member, Random) {
-  member.store.tellsOfData = member.store.syncs = false;
+inline void unmarkedLoads(Cluster&, SimulatedMember& member, Random) {
+  member.store.loadsAtOnce = true;
+  member.store.savesMark = false;
 }
 
-// Each store begins with the same data, which no entry has.
-inline void seededStores(Cluster& cluster, SimulatedMember& member, Random) {
+inline void noHasData(Cluster&, SimulatedMember& member, Random) {
+  member.store.tellsOfData = false;
+}
+
+inline void giveData(Cluster& cluster, SimulatedMember& member) {
   cluster.checks.firstState = 1;
   member.keepsState = true;
-  member.store.syncs = false;
   member.store.commits = {{.firstState = 1}};
+}
+
+// Each store begins with the same data, which no entry has. A class with sync() may not.
+inline void seededStores(Cluster& cluster, SimulatedMember& member, Random) {
+  giveData(cluster, member);
+  member.store.syncs = false;
+  member.store.isSeeded = true;
+}
+
+// Without `cluster` and hasData(), nothing brings that data to a later member, so each needs it.
+inline void foundersWithData(Cluster& cluster, SimulatedMember& member, Random random) {
+  const SimulatedMember& first = cluster.members.front();
+  if (!first.settings.bootstrap.empty() || !first.store.tellsOfData)
+    return seededStores(cluster, member, random);
+  if (!member.settings.cluster.empty()) giveData(cluster, member);
 }
 
 inline void noEmptySave(Cluster&, SimulatedMember& member, Random) {

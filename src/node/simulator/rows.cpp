@@ -6,92 +6,139 @@
 
 namespace raft::node::simulator {
 
+namespace {
+constexpr std::string_view onDisk = "stores on disk";
+}
+
 // Settings and sequences take effect in this order.
 // clang-format off
-const Row Rows::list[] = {
+const Row Rows::settings_[] = {
   //                          Faults    Slow    Leases
   //                              Operator  Stores    Server
-  // Settings.
-  {"password",                 { 33,   0,  25,  25,  25,  25}, setting::password},
-  {"bootstrap",                { 33,   0,   0,  25,  15,  25}, setting::bootstrap},
+  // Options.
+  {"other size",               { 50,  35,  25,  60,  25,  35}},
+  {"password",                 { 33,  75,  25,  25,  25,  25}, setting::password},
+  {"bootstrap",                { 33, 100,  20,  25,  15,  25}, setting::bootstrap},
   {"leases",                   { 25,  25,  25,  25, 100,  25}, setting::leases},
   {"history",                  { 25,  25,  25,  25,  25,  50}, setting::history},
-  {"quick commands",           { 50,  25,  25,  25,  25,   0}, setting::quick},
-  {"watchers",                 { 25,  25,  25,  25,  25,   0}, setting::watchers},
-  {"small budgets",            { 75,  15,   0,  25,  15,   0}, setting::budgets},
+  {"quick commands",           { 50,  25,  25,  25,  25, 100}, setting::quick},
+  {"watchers",                 { 25,  25,  25,  25,  25, 100}, setting::watchers},
+  {"small budgets",            { 75,  15,   0,  25,  15,  15}, setting::budgets},
   {"tiny log window",          { 10,  25,  25,  25,  25,  25}, setting::logWindow},
+  {"reserve",                  { 75, 100,  50,  40,  25,  40}, setting::reserve},
+  {"small entries",            { 80,  25,  25,  25,  25,  75}, setting::smallEntries},
+  {"timed snapshots",          { 80,  25,  25,  25,  25,  25}, setting::timedSnapshots},
+  {"unequal timeouts",         { 10,  10,   0,  15, 100,  10}, setting::timeouts},
+  // Machines. The slow run has wider ranges.
   {"sector sizes",             {100,  50,  50,  50,  50,  50}, setting::sectors},
-  {"versions",                 { 67,   0,   0,   0,   0,   0}},
-  // State machines.
-  {"no digest",                { 20,  20,  20,  20,  20,   0}, setting::noDigest},
-  {"stores on disk",           { 33,  25,  20, 100,  25,   0}, setting::stores},
-  {"no hasData",               { 15,  15,   0,  20,  15,   0}, setting::noHasData},
-  {"seeded stores",            {  0,   0,   0,  15,  10,   0}, setting::seededStores},
-  {"founders with data",       { 60,   0,   0,  60,   0,   0}},
-  {"changing layouts",         { 75,   0,   0,   0,   0,   0}},
-  // Processes.
-  {"no fault",                 {  0,   0,   0,  25,  50,   8}},
-  {"long faults",              {  0,   0,   0,   0,   0,  25}},
-  {"crash",                    { 50,   0,   0,   0,   0,  70}, &Nemesis::crashOne},
-  {"several crashes",          { 50,   0,   0,  15,   0,  40}, &Nemesis::crashSeveral},
-  {"crash in a job",           { 50,   0,   0,  15,   0,  40}, &Nemesis::crashInJob},
-  {"power cut of all in jobs", { 50,   0,   0,  15,   0,  15}, &Nemesis::crashAllInJobs},
-  {"kill and later power cut", { 50,   0,   0,  15,   0,  15}, &Nemesis::crashTwice},
-  {"kill in a store",          { 25,   0,   0,  40,   0,   0}, &Nemesis::killInStore},
-  {"pause",                    { 50,   0,   0,  15,  15,  50}, &Nemesis::pause},
-  {"suspension",               { 25,   0,   0,  15,  50,  20}, &Nemesis::suspend},
-  {"long apply",               { 50,   0,   0,   0,   0,   0}, &Faults::applyLong},
-  {"corrupted state",          { 50,   0,   0,   0,   0,   0}, &Faults::corruptOne},
-  {"clock jump",               { 50,   0,   0,  15,  15,   0}, &Nemesis::jumpClock},
-  {"crash after setTime",      { 67,   0,   0,   0,   0,   0}},
-  // Networks.
-  {"isolation",                { 50,   0,   0,  15,  15,  50}, &Nemesis::isolate},
-  {"disconnection",            { 15,   0,   0,  15,  15,  50}, &Nemesis::disconnect},
-  {"one-way cut",              {  0,   0,   0,   0,   0,  40}, &Nemesis::cutOneWay},
-  {"partition",                { 50,   0,   0,  15,  15,  40}, &Nemesis::partition},
-  {"broken connections",       { 50,   0,   0,  15,  15,  15}, &Nemesis::breakConnections},
-  {"garbled bytes",            { 50,   0,   0,  15,  15,  15}, &Nemesis::garbleBytes},
-  {"false hint of a crash",    { 50,   0,   0,  15,  15,  15}, &Nemesis::feignCrash},
-  {"slow links",               { 50,   0,   0,   0,   0,   0}, &Faults::slowLinks},
-  {"fetch",                    { 50,   0,   0,   0,   0,   0}, &Faults::causeFetch},
-  {"broken fetch",             { 50,   0,   0,   0,   0,   0}},
-  // Disks.
-  {"failed write or sync",     { 50,   0,   0,  15,   0,  20}, &Nemesis::failDisk},
-  {"failed read",              { 50,   0,   0,  15,   0,  15}, &Nemesis::failRead},
-  {"failed change of a name",  { 30,   0,   0,  15,   0,  15}, &Nemesis::failNameChange},
-  {"snapshot that stays",      { 50,   0,   0,  15,   0,  15}, &Nemesis::failRemoval},
-  {"full disk",                { 50,   0,   0,  15,   0,  15}, &Nemesis::fillDisk},
-  {"slow disk",                { 50,   0,   0,  15,  15,  15}, &Nemesis::slowDisk},
-  {"stalled worker",           { 50,   0,   0,  15,  15,  50}, &Nemesis::stallWorker},
-  {"flipped bit",              { 50,   0,   0,   0,   0,   0}, &Nemesis::flipStoredBit},
-  {"failed sync of a store",   {  0,   0,   0,  80,   0,   0}},
-  {"sick minority",            { 33,   0,   0,   0,   0,   0}},
-  {"lost disk",                { 50,   0,   0,   0,   0,   0}, &Faults::wipeDisk},
-  {"wipe in a bootstrap",      { 33,   0,   0,   0,   0,   0}},
-  // Hosts and clients.
-  {"impossible calls",         { 50,   0,   0,   0,   0,   0}, &Faults::askTheImpossible},
-  {"flood",                    { 50,   0,   0,   0,   0,   0}, &Faults::flood},
-  {"signs of life",            { 50,   0,   0,   0,   0,   0}, &Faults::sendSignsOfLife},
-  {"early expiry",             { 50,   0,   0,   0,   0,   0}, &Faults::expireCalls},
-  {"alarm of the host",        { 50,   0,   0,   0,   0,   0}, &Faults::raiseAlarm},
+  {"other latency",            {100,  25, 100,  25,  15, 100}, setting::latency},
+  {"unequal workers",          {100,  25,   0,  25,  15,  25}, setting::workers},
+  {"slow syncs",               { 10,  10, 100,  15,  75,  10}, setting::slowSyncs},
+  // The simulator's state machines.
+  {"versions",                 { 67,  25,  25,  25,  25,   0}, setting::versions},
+  {"changing layouts",         { 75,  25,  25,  25,  15,   0}, setting::layouts},
+  {"plain class",              { 20,  20,  20,  20,  20,   0}, setting::plainClass},
+  {"stores on disk",           { 40,  30,  30, 100,  25,   0}, setting::stores},
+  {"loads without a mark",     { 40,  30,  30,  50,  30,   0}, setting::unmarkedLoads, onDisk},
+  {"no hasData",               { 25,  30,  30,  20,  30,   0}, setting::noHasData, onDisk},
+  {"seeded stores",            { 20,  30,  30,  15,  30,   0}, setting::seededStores, onDisk},
+  {"founders with data",       { 50,   0,  30,  50,  30,   0}, setting::foundersWithData, onDisk},
+  // The server's limits and clients.
+  {"few clients",              {  0,   0,   0,   0,   0,  25}},
+  {"idle timeout",             {  0,   0,   0,   0,   0,  25}},
+  {"few open writes",          {  0,   0,   0,   0,   0,  50}},
+  {"small buffers",            {  0,   0,   0,   0,   0,  67}},
+  {"rare commands",            {  0,   0,   0,   0,   0,  67}},
   {"cache workload",           {  0,   0,   0,   0,   0,  17}},
   {"object workload",          {  0,   0,   0,   0,   0,  50}},
   {"queue workload",           {  0,   0,   0,   0,   0,  50}},
   {"message workload",         {  0,   0,   0,   0,   0,  50}},
   {"bulk workload",            {  0,   0,   0,   0,   0,  50}},
   {"user workload",            {  0,   0,   0,   0,   0,  50}},
+  // The node fails these: the tests OpenFault.* show how.
+  {"no save while empty",      {  0,   0,   0,   0,   0,   0}, setting::noEmptySave},
+  {"save with a stamp",        {  0,   0,   0,   0,   0,   0}, setting::stampedSave},
+};
+
+const Row Rows::faults_[] = {
+  //                          Faults    Slow    Leases
+  //                              Operator  Stores    Server
+  // Processes.
+  {"no fault",                 {  3,   0,   0,  25,  50,   8}},
+  {"long fault",               { 10,   0,   0,   0,   0,  25}},
+  {"crash",                    { 50,  10, 100,  15,   0,  70}, &Nemesis::crashOne},
+  {"several crashes",          { 50,  10,   0,  15,   0,  40}, &Nemesis::crashSeveral},
+  {"crash in a job",           { 50,  15,   0,  15,   0,  40}, &Nemesis::crashInJob},
+  {"crash in a start",         { 60,   0,   0,   0,   0,  25}},
+  {"power cut of all in jobs", { 50,  10,   0,  15,   0,  15}, &Nemesis::crashAllInJobs},
+  {"torn write",               { 50,  10,   0,  40,   0,  15}, &Nemesis::tearWrite},
+  {"kill and later power cut", { 50,  10,   0,  15,   0,  15}, &Nemesis::crashTwice},
+  {"pause",                    { 50,   0,   0,  15,  15,  50}, &Nemesis::pause},
+  {"suspension",               { 25,   0,   0,  15,  50,  20}, &Nemesis::suspend},
+  {"long turns",               { 50,   0,   0,   0,   0,  15}, &Faults::lengthenTurns},
+  {"clock jump",               { 50,  15,   0,  15,  15,  20}, &Nemesis::jumpClock},
+  {"boot with a clock ahead",  { 15,   0,   0,  15,   0,  15}, &Nemesis::bootWithClockAhead},
+  {"crash after setTime",      { 25,   0,   0,   0,   0,   8}},
+  // Networks.
+  {"isolation",                { 50,   0,   0,  15,  15,  50}, &Nemesis::isolate},
+  {"disconnection",            { 15,   0,   0,  15,  15,  50}, &Nemesis::disconnect},
+  {"one-way cut",              { 20,   0,   0,  15,  15,  40}, &Nemesis::cutOneWay},
+  {"partition",                { 50,   0,   0,  15,  15,  40}, &Nemesis::partition},
+  {"cut-off leader",           { 20,   0,   0,  15,  15,  20}, &Nemesis::cutOffLeader},
+  {"late transfer",            { 20,   0,   0,  15,  15,  15}, &Nemesis::delayTransfer},
+  {"broken connections",       { 50,  15,   0,  15,  15,  15}, &Nemesis::breakConnections},
+  {"garbled bytes",            { 50,  10,   0,  15,  15,  15}, &Nemesis::garbleBytes},
+  {"false hint of a crash",    { 50,   0,   0,  15,  15,  15}, &Nemesis::feignCrash},
+  {"slow links",               { 50,   0,   0,   0,   0,  15}, &Faults::slowLinks},
+  {"fetch",                    { 50,   0,  75,   0,   0,  25}, &Faults::causeFetch},
+  // Disks.
+  {"failed write or sync",     { 50,   0,   0,  15,   0,  20}, &Nemesis::failDisk},
+  {"failed read",              { 50,   0,   0,  15,   0,  15}, &Nemesis::failRead},
+  {"failed change of a name",  { 30,   0,   0,  15,   0,  15}, &Nemesis::failNameChange},
+  {"snapshot that stays",      { 50,  15,   0,  15,   0,  15}, &Nemesis::failRemoval},
+  {"full disk",                { 50,   0,   0,  15,   0,  15}, &Nemesis::fillDisk},
+  {"slow disk",                { 50,   0,   0,  15,  15,  15}, &Nemesis::slowDisk},
+  {"stalled worker",           { 50,   0,   0,  15,  15,  50}, &Nemesis::stallWorker},
+  {"flipped bit",              { 50,   0,   0,   0,   0,  15}, &Nemesis::flipStoredBit},
+  {"lost disk",                { 50,   0,   0,   0,   0,  20}, &Faults::wipeDisk},
+  // Hosts.
+  {"impossible calls",         { 50,   0,   0,   0,   0,  15}, &Faults::askTheImpossible},
+  {"flood",                    { 50,   0,   0,   0,   0,  15}, &Faults::flood},
+  {"signs of life",            { 50,   0,   0,   0,   0,  15}, &Faults::sendSignsOfLife},
+  {"alarm of the host",        { 50,   0,   0,   0,   0,  15}, &Faults::raiseAlarm},
   // A careful operator.
   {"clean stop",               { 50,   0,   0,   0,   0,  60}, &Faults::stopOne},
   {"transfer",                 { 50,   0,   0,   0,   0,  50}, &Faults::transfer},
   {"snapshot",                 { 50,   0,   0,   0,   0,  50}, &Faults::requestSnapshot},
-  {"move of all",              { 50,   0,   0,   0,   0,   0}, &Faults::moveAll},
-  {"new member",               { 50,   0,   0,   0,   0,   0}, &Faults::addMember},
-  {"removal",                  { 50,   0,   0,   0,   0,   0}, &Faults::removeMember},
-  {"vanishing spares",         { 50,   0,   0,   0,   0,   0}, &Faults::addVanishingSpares},
-  {"upgrade",                  { 50,   0,   0,   0,   0,   0}, &Faults::upgradeOne},
-  {"upgrade of all",           { 50,   0,   0,   0,   0,   0}, &Faults::upgradeAll},
-  {"rollback",                 { 50,   0,   0,   0,   0,   0}, &Faults::rollBackOne},
+  {"copy to a new disk",       { 50,   0,   0,   0,   0,  25}},
+  {"new address",              { 50,   0,   0,   0,   0,  25}},
+  {"move of all",              { 50,   0,   0,   0,   0,  15}, &Faults::moveAll},
+  {"new member",               { 50,   0,   0,   0,   0,  30}, &Faults::addMember},
+  {"long learner",             { 50,   0,   0,   0,   0,  25}, &Faults::addLearner},
+  {"removal",                  { 50,   0,   0,   0,   0,  30}, &Faults::removeMember},
+  {"vanishing spares",         { 50,   0,   0,   0,   0,  15}, &Faults::addVanishingSpares},
+  // These need the simulator's state machines.
+  {"kill in a store",          { 60,  40,   0,  40,   0,   0}, &Nemesis::killInStore, onDisk},
+  {"failed sync of a store",   { 50,   0,   0,  80,   0,   0}, &Nemesis::failStoreSync, onDisk},
+  {"foreign store",            {  0,   0,   0,  80,   0,   0}},
+  {"long apply",               { 50,   0,   0,   0,   0,   0}, &Faults::applyLong},
+  {"corrupted state",          { 50,   0,   0,   0,   0,   0}, &Faults::corruptOne},
+  {"early expiry",             { 50,   0,   0,   0,   0,   0}, &Faults::expireCalls},
+  {"upgrade",                  { 50,   0,   0,   0,   0,   0}, &Faults::upgradeOne, "versions"},
+  {"upgrade of all",           { 50,   0,   0,   0,   0,   0}, &Faults::upgradeAll, "versions"},
+  {"rollback",                 { 50,   0,   0,   0,   0,   0}, &Faults::rollBackOne, "versions"},
+  // These come before the first call, or alone after the other faults.
+  {"wipe in a bootstrap",      { 33,   0,   0,   0,   0,   0}, {}, "bootstrap"},
+  {"rollback in a bootstrap",  { 90,   0,   0,   0,   0,   0}, {}, "bootstrap"},
+  {"broken fetch",             { 50,   0,   0,   0,   0,   0}},
+  {"stalled commit",           { 15,   0,   0,   0,   0,   0}},
+  {"sick minority",            { 33,   0,   0,   0,   0,   0}},
+  {"new IP addresses",         {  0,   0,  60,   0,   0,   0}},
+  {"outage without names",     {  0,   0,  60,   0,   0,   0}},
   // A careless operator.
+  {"clone",                    { 90,   0,   0,   0,   0,   0}},
+  {"clone for staging",        { 75,   0,   0,   0,   0,   0}, {}, "password"},
+  {"stale copy",               { 90,   0,   0,   0,   0,   0}},
   {"stop",                     {  0, 100,   0,   0,   0,   0}, &Operator::stopForLong},
   {"copy",                     {  0, 100,   0,   0,   0,   0}, &Operator::copy},
   {"copy put back",            {  0, 100,   0,   0,   0,   0}, &Operator::putBack},
@@ -106,20 +153,20 @@ const Row Rows::list[] = {
   {"other password",           {  0,  60,   0,   0,   0,   0}, &Operator::changePassword},
   {"any removal",              {  0,  60,   0,   0,   0,   0}, &Operator::remove},
   {"recovery",                 {  0,  60,   0,   0,   0,   0}, &Operator::recover},
+  {"rehearsed recovery",       {  0,   8,   0,   0,   0,   0}, &Operator::rehearse},
   {"restore of all but one",   {  0,   6,   0,   0,   0,   0}, &Operator::restoreAllButOne},
+  {"undone addition",          {  0,   6,   0,   0,   0,   0}, &Operator::undoAddition},
   {"reverted volume",          {  0,  13,   0,   0,   0,   0}, &Operator::revertOneVolume},
   {"cloned majority",          {  0,   6,   0,   0,   0,   0}, &Operator::cloneMajority},
   {"lost site",                {  0,   6,   0,   0,   0,   0}, &Operator::loseSite},
   // The node fails these: the tests OpenFault.* show how.
   {"kill in a sync",           {  0,   0,   0,   0,   0,   0}, &Nemesis::killInSync},
-  {"no save while empty",      {  0,   0,   0,   0,   0,   0}, setting::noEmptySave},
-  {"save with a stamp",        {  0,   0,   0,   0,   0,   0}, setting::stampedSave},
   {"drill",                    {  0,   0,   0,   0,   0,   0}, &Operator::drill},
   {"failed open or listing",   {  0,   0,   0,   0,   0,   0}, &Nemesis::failLookup},
-  {"boot with a clock ahead",  {  0,   0,   0,   0,   0,   0}, &Nemesis::bootWithClockAhead},
 };
 // clang-format on
 
-std::span<const Row> Rows::all() { return list; }
+std::span<const Row> Rows::settings() { return settings_; }
+std::span<const Row> Rows::faults() { return faults_; }
 
 }  // namespace raft::node::simulator

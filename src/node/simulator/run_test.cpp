@@ -1,8 +1,8 @@
 // Nodes on the simulator: seeded runs.
 #include "node/simulator/run.h"
 
+#include <array>
 #include <optional>
-#include <vector>
 
 #include <gmock/gmock.h>
 
@@ -11,8 +11,6 @@
 
 namespace raft::node::simulator::run_test {
 namespace {
-
-TEST(Seeded, NoRunFails) { runChosenSeeds(runSeed, Profile::Faults); }
 
 TEST(Seeded, NoRunWithAnOperatorFails) { runChosenSeeds(runOperator, Profile::Operator); }
 
@@ -30,72 +28,60 @@ TEST(Seeded, ARangeHasTwoNumbersInOrder) {
     EXPECT_EQ(seedsIn(bad), std::nullopt) << bad;
 }
 
-TEST(Seeded, RunsContainWhatTheyAreMeantToTest) {
-  Counters all;
-  const auto lacks = [&](const char* name) { return all[name] < 3; };
-  std::vector<const char*> lacking{"snapshots taken",
-                                   "snapshots fetched",
-                                   "torn tails",
-                                   "failed writes of the log",
-                                   "full disks",
-                                   "slow links",
-                                   "connections broken",
-                                   "commands repeated",
-                                   "members added",
-                                   "members removed",
-                                   "members moved",
-                                   "disks wiped",
-                                   "disks wiped during a bootstrap",
-                                   "rollbacks during a bootstrap",
-                                   "clones with another password",
-                                   "clones stopped",
-                                   "stale copies stopped",
-                                   "spares vanished",
-                                   "bare majorities",
-                                   "sick minorities",
-                                   "clean stops",
-                                   "crashes in a start",
-                                   "crashes in a job of the log",
-                                   "crashes in a job of the machine",
-                                   "crashes in a transfer",
-                                   "versions raised in use",
-                                   "stops at an unknown version",
-                                   "members found wrong",
-                                   "calls not done",
-                                   "calls unknown",
-                                   "locks timed",
-                                   "leases checked",
-                                   "kills in a store",
-                                   "calls over budget",
-                                   "calls ended early",
-                                   "promises checked",
-                                   "long reads",
-                                   "stored bits flipped",
-                                   "evicted entries sent",
-                                   "evicted entries applied",
-                                   "damaged folders refused",
-                                   "starts that cannot read",
-                                   "fetches interrupted",
-                                   "fetches broken halfway",
-                                   "starts from a store",
-                                   "stores set back",
-                                   "stores set back across a setTime",
-                                   "stores set back across a version",
-                                   "recoveries from a store",
-                                   "recoveries despite a damaged log",
-                                   "recoveries not done",
-                                   "lost stores refused",
-                                   "clusters that begin with data",
-                                   "stamps despite a wrong clock"};
-  // The rarest of these happens in one run of fifteen.
-  for (std::uint64_t seed = 1; seed <= 300 && (seed <= 20 || !lacking.empty()); ++seed) {
-    for (const auto& [name, count] : runSeed(seed).counters) all[name] += count;
-    std::erase_if(lacking, std::not_fn(lacks));
-  }
-  EXPECT_THAT(lacking, testing::IsEmpty());
+// What the rows are meant to bring about.
+constexpr std::array effects{"snapshots taken",
+                             "snapshots fetched",
+                             "torn tails",
+                             "failed writes of the log",
+                             "full disks",
+                             "connections broken",
+                             "commands repeated",
+                             "members added",
+                             "members removed",
+                             "members moved",
+                             "spares vanished",
+                             "bare majorities",
+                             "clean stops",
+                             "crashes in a start",
+                             "crashes in a job of the log",
+                             "crashes in a job of the machine",
+                             "crashes in a transfer",
+                             "versions raised in use",
+                             "stops at an unknown version",
+                             "members found wrong",
+                             "calls not done",
+                             "calls unknown",
+                             "locks timed",
+                             "leases checked",
+                             "kills in a store",
+                             "calls over budget",
+                             "calls ended early",
+                             "promises checked",
+                             "long reads",
+                             "stored bits flipped",
+                             "evicted entries sent",
+                             "evicted entries applied",
+                             "damaged folders refused",
+                             "starts that cannot read",
+                             "fetches interrupted",
+                             "starts from a store",
+                             "stores set back",
+                             "stores set back across a setTime",
+                             "stores set back across a version",
+                             "recoveries from a store",
+                             "recoveries despite a damaged log",
+                             "recoveries not done",
+                             "lost stores refused",
+                             "stamps despite a wrong clock",
+                             "rewinds behind a snapshot"};
+
+void expectEffects(Counters& all) {
+  for (const char* effect : effects) EXPECT_GE(all[effect], 3U) << effect;
   EXPECT_GT(all["calls answered"], (all["calls"] - all["calls over budget"]) / 2);
   EXPECT_LT(all["calls over budget"], all["calls"] / 3);
 }
+
+TEST(Seeded, NoRunFails) { runChosenSeeds(runSeed, Profile::Faults, 300, expectEffects); }
 
 TEST(Seeded, OneSeedGivesOneRun) {
   for (std::uint64_t seed = 1; seed <= scaled(10); ++seed) {

@@ -48,7 +48,31 @@ Outcome expectSuccess(Runner run, std::uint64_t seed, bool tellsStory) {
   return outcome;
 }
 
-Counters runSeeds(Runner run, Seeds seeds, int maxFailures) {
+using RowPairs = std::vector<std::pair<std::string_view, std::string_view>>;
+
+// Each setting with each fault that it can meet in that kind of run.
+RowPairs pairsOf(Profile profile) {
+  const auto isMeant = std::views::filter(
+      [profile](const Row& row) { return row.percent.at(std::to_underlying(profile)) != 0; });
+  RowPairs pairs;
+  for (const Row& setting : Rows::settings() | isMeant) {
+    for (const Row& fault : Rows::faults() | isMeant) {
+      if (Rows::whyApart(setting, fault).empty()) pairs.emplace_back(setting.name, fault.name);
+    }
+  }
+  return pairs;
+}
+
+void printMeetings(Profile profile, const RowPairs& unmet) {
+  const std::size_t all = pairsOf(profile).size();
+  std::cout << words(all - unmet.size(), " of ", all, " pairs of a setting and a fault have met\n");
+  if (unmet.size() > all / 20) return;
+  for (const auto& [setting, fault] : unmet)
+    std::cout << words("not met: ", setting, ",", fault, "\n");
+}
+
+Counters runSeeds(Runner run, Profile profile, Seeds seeds, int maxFailures) {
+  RowPairs unmet = pairsOf(profile);
   const auto [first, last] = seeds;
   Counters all;
   std::uint64_t fingerprint = 0;
@@ -57,11 +81,15 @@ Counters runSeeds(Runner run, Seeds seeds, int maxFailures) {
   for (;; ++seed) {
     const Outcome outcome = expectSuccess(run, seed, first == last);
     for (const auto& [name, count] : outcome.counters) all[name] += count;
+    std::erase_if(unmet, [&](const auto& it) {
+      return outcome.counters.contains(it.first) && outcome.counters.contains(it.second);
+    });
     fingerprint = hashWith(fingerprint, outcome.fingerprint);
     if (!outcome.failure.empty()) ++failures;
     if (seed == last || failures == maxFailures) break;
   }
   for (const auto& [name, count] : all) std::cout << count << " " << name << "\n";
+  if (first != last) printMeetings(profile, unmet);
   std::cout << words(seed - first + 1, " runs, ", failures, " failed, fingerprint ", fingerprint,
                      "\n");
   if (seed != last) std::cout << words("Seeds ", seed + 1, "..", last, " have not run.\n");
@@ -86,26 +114,29 @@ std::optional<Seeds> seedsIn(std::string_view text) {
   return Seeds(*first, *last);
 }
 
-void runChosenSeeds(Runner run, Profile profile, std::uint64_t usual) {
+void runChosenSeeds(Runner run, Profile profile, std::uint64_t usual,
+                    const std::function<void(Counters&)>& expectMore) {
   const char* one = std::getenv("RAFTLAB_SEED");     // NOLINT(concurrency-mt-unsafe)
   const char* range = std::getenv("RAFTLAB_SEEDS");  // NOLINT(concurrency-mt-unsafe)
   const char* rows = std::getenv("RAFTLAB_ROWS");    // NOLINT(concurrency-mt-unsafe)
   for (const auto part : std::views::split(std::string_view(rows == nullptr ? "" : rows), ',')) {
     const std::string name(part.begin(), part.end());
-    ASSERT_TRUE(Rows::has(name)) << "RAFTLAB_ROWS has '" << name
-                                 << "': expected a name from src/node/simulator/rows.cpp";
+    ASSERT_TRUE(Rows::find(name) != nullptr)
+        << "RAFTLAB_ROWS has '" << name << "': expected a name from src/node/simulator/rows.cpp";
     Rows::forced.insert(name);
   }
   if (one != nullptr) {
-    if (const auto seed = seedIn(one)) return void(runSeeds(run, {*seed, *seed}, 1));
+    if (const auto seed = seedIn(one)) return void(runSeeds(run, profile, {*seed, *seed}, 1));
     FAIL() << "RAFTLAB_SEED is '" << one << "': expected a number such as 17";
   }
   if (range != nullptr) {
-    if (const auto seeds = seedsIn(range)) return void(runSeeds(run, *seeds, 5));
+    if (const auto seeds = seedsIn(range)) return void(runSeeds(run, profile, *seeds, 5));
     FAIL() << "RAFTLAB_SEEDS is '" << range << "': expected a rising range such as 1..500";
   }
-  const Counters counters = runSeeds(run, {1, scaled(usual)}, 1);
-  if (scaled(usual) >= usual && !testing::Test::HasFailure()) expectEachRow(profile, counters);
+  Counters counters = runSeeds(run, profile, {1, scaled(usual)}, 1);
+  if (scaled(usual) < usual || testing::Test::HasFailure()) return;
+  expectEachRow(profile, counters);
+  expectMore(counters);
 }
 
 bool findsWith(Runner run, std::initializer_list<std::string> rows, std::string_view failure) {

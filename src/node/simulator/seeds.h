@@ -18,8 +18,11 @@ std::optional<Seeds> seedsIn(std::string_view text);
 
 // RAFTLAB_SEED repeats one seed, and prints its story. Without it, RAFTLAB_SEEDS=FIRST..LAST runs
 // those seeds, until five have failed. Without both, it runs the `usual` number, by RAFTLAB_EFFORT.
-// Those must reach each row of the profile. RAFTLAB_ROWS=NAME,NAME adds rows to every run.
-void runChosenSeeds(Runner run, Profile profile, std::uint64_t usual = 250);
+// Those must reach each row of the profile, and `expectMore` gets the sums of their counters.
+// RAFTLAB_ROWS=NAME,NAME adds rows to every run.
+void runChosenSeeds(
+    Runner run, Profile profile, std::uint64_t usual = 250,
+    const std::function<void(Counters&)>& expectMore = [](Counters&) {});
 
 // Whether one of the first seeds fails with these words, if it has these rows.
 bool findsWith(Runner run, std::initializer_list<std::string> rows, std::string_view failure);

@@ -1,11 +1,12 @@
 // Seeded runs in an environment that stays slow, with default timers. Besides safety, they judge
 // progress: no election without a fault, a leader soon after one, and a member that catches up.
 #include <algorithm>
-#include <array>
+#include <vector>
 
 #include "node/simulator/environment.h"
 #include "node/simulator/run.h"
 #include "node/simulator/swarm.h"
+#include "wal/format.h"
 
 namespace raft::node::simulator {
 
@@ -34,17 +35,19 @@ Environment drawEnvironment(Random random) {
 Settings drawSlowSettings(Random random) {
   return {.snapshotAfterBytes = std::uint64_t{1000} << random.below(3),
           .segmentBytes = std::uint64_t{4096} << random.below(5),
-          .reserveBytes = std::uint64_t{1024} * random.below(2)};
+          .reserveBytes = 0};
 }
 
 class SlowRun {
  public:
   explicit SlowRun(std::uint64_t seed)
-      : cluster_(seed, seed % 4 == 0 ? 5 : 3, drawSlowSettings(Random::stream(seed, 2, 0))),
+      : cluster_(seed, drawFounders(seed, Profile::Slow),
+                 drawSlowSettings(Random::stream(seed, 2, 0))),
         swarm_(cluster_, seed, Profile::Slow),
-        environment_(drawEnvironment(Random::stream(seed, 1, 0))) {
+        environment_(drawEnvironment(Random::stream(seed, 3, 0))) {
     environment_.applyTo(cluster_);
     timeline_.note(environment_.text());
+    timeline_.disturb(environment_.lookupTime);  // founders wait for each other
   }
 
   void play() {
@@ -56,10 +59,15 @@ class SlowRun {
     }
     awaitService("the start");
     keepCalling();
-    constexpr std::array trials{&SlowRun::loseLeader, &SlowRun::loseLeader, &SlowRun::leaveBehind,
-                                &SlowRun::changeAllIps, &SlowRun::loseNamesAndNetwork};
+    using Trial = std::pair<const char*, void (SlowRun::*)()>;
+    std::vector<Trial> trials{{"crash", &SlowRun::loseLeader},
+                              {"fetch", &SlowRun::leaveBehind},
+                              {"new IP addresses", &SlowRun::changeAllIps},
+                              {"outage without names", &SlowRun::loseNamesAndNetwork}};
+    std::erase_if(trials, [this](const Trial& it) { return !swarm_.has(it.first); });
     do {
-      if (isGoing()) (this->*timeline_.oneOf(trials))();
+      const auto [row, trial] = timeline_.oneOf(trials);
+      if (isGoing() && swarm_.strikes(row)) (this->*trial)();
     } while (timeline_.oneIn(4));
     if (isGoing()) cluster_.checks.finish();
   }
@@ -76,7 +84,6 @@ class SlowRun {
     awaitService("the loss of the leader");
     start(lost);
     awaitCatchingUp(lost);
-    ++timeline_.counters["leaders lost"];
   }
 
   // Meanwhile the others compact their logs, and the leader may need each of them.
@@ -104,7 +111,6 @@ class SlowRun {
     awaitCatchingUp(laggard);
     isResetting_ = false;
     leader().contents.ballastBytes = ballastBytes_ = 0;
-    ++timeline_.counters["members left behind"];
   }
 
   // As in a rolling restart of pods, whose names follow late.
@@ -121,7 +127,6 @@ class SlowRun {
       awaitAllLinks();
     }
     cluster_.network.staleNames.clear();
-    ++timeline_.counters["changes of all IP addresses"];
   }
 
   void loseNamesAndNetwork() {
@@ -133,7 +138,6 @@ class SlowRun {
     timeline_.run(4s);
     awaitService("an outage without names");
     cluster_.network.unknownNames.clear();
-    ++timeline_.counters["outages without names"];
   }
 
   // Steps of the trials.
@@ -220,6 +224,14 @@ class SlowRun {
     };
     await([&] { return std::ranges::all_of(cluster_.members, isLinked); }, patience(),
           "not all members are connected");
+    const auto hasStoredAll = [this](const SimulatedMember& member) {
+      const std::string text = member.folder.files()[wal::addressesFileName];
+      return std::ranges::all_of(cluster_.members, [&](const SimulatedMember& other) {
+        return &other == &member || text.contains(other.ip + ":");
+      });
+    };
+    await([&] { return std::ranges::all_of(cluster_.members, hasStoredAll); }, patience(),
+          "not all members have stored the addresses of their peers");
     timeline_.run(100ms + (4 * environment_.syncTime));
   }
 

@@ -93,6 +93,11 @@ struct Contents {
     sink.write(std::string_view(all).substr(all.size() / 2));
     if (ballastBytes != 0) sink.write(std::string(ballastBytes, ' '));
   }
+  std::uint64_t digest() const {
+    std::uint64_t hash = hashWith(commands + firstState, flaw);
+    for (const std::string& value : values) hash = hashWith(hash, hashOf(value));
+    return hash;
+  }
   bool operator==(const Contents&) const = default;
 };
 
@@ -128,7 +133,8 @@ class Store {
   void save(SnapshotSink& sink) const { contents_.save(sink); }
   bool load(std::string_view bytes, MachineVersion version) {
     RAFT_ASSERT(!bytes.contains(Contents::rottenMark), "no snapshot holds a rotten state");
-    while (bytes.starts_with(' ')) bytes.remove_prefix(1);
+    for (contents_.paddingBytes = 0; bytes.starts_with(' '); bytes.remove_prefix(1))
+      ++contents_.paddingBytes;
     if (takeNumber(bytes) != version.value) return false;
     contents_.commands = takeNumber(bytes);
     contents_.flaw = takeNumber(bytes);
@@ -139,9 +145,7 @@ class Store {
   }
   std::uint64_t digest() const {
     RAFT_ASSERT(!contents_.isInTransaction, "a store is committed before its digest is taken");
-    std::uint64_t hash = hashWith(contents_.commands + contents_.firstState, contents_.flaw);
-    for (const std::string& value : contents_.values) hash = hashWith(hash, hashOf(value));
-    return hash;
+    return contents_.digest();
   }
 
   MachineVersion machineVersion;
@@ -167,13 +171,14 @@ class FreezingStore : public Store {
   }
 };
 
-// A store without a digest.
-class StoreWithoutDigest : public Store {
+// A store without the optional functions.
+class PlainStore : public Store {
  public:
   using Store::Store;
 
   std::string save(MachineVersion version) const { return contents().text(version); }
   std::uint64_t digest() const = delete;
+  void onTimeSet(Duration, Duration) = delete;
 };
 
 }  // namespace raft::node::simulator

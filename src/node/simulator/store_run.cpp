@@ -13,12 +13,13 @@ namespace {
 class StoreRun {
  public:
   explicit StoreRun(std::uint64_t seed)
-      : cluster_(seed, seed % 2 == 0 ? 1 : 3), swarm_(cluster_, seed, Profile::Stores) {}
+      : cluster_(seed, drawFounders(seed, Profile::Stores)),
+        swarm_(cluster_, seed, Profile::Stores) {}
 
   const Timeline& timeline() const { return timeline_; }
   void play() {
+    nemesis_.begin(endOfFaults, 1s);
     found();
-    nemesis_.begin(1s);
     for (int step = 0; step < 12 && isGoing(); ++step) {
       write();
       SimulatedMember& member = timeline_.oneOf(cluster_.members);
@@ -45,11 +46,8 @@ class StoreRun {
   bool isGoing() const { return timeline_.failure().empty(); }
 
   void found() {
-    if (!swarm_.has("bootstrap") && swarm_.has("founders with data"))
-      cluster_.checks.firstState = 1;
     for (SimulatedMember& member : cluster_.members) {
       member.keepsState = true;
-      member.store.commits = {{.firstState = cluster_.checks.firstState}};
       member.store.failsNextSync = swarm_.has("failed sync of a store") && timeline_.oneIn(5);
     }
     startAll();
@@ -67,14 +65,26 @@ class StoreRun {
 
   void disturb(SimulatedMember& member) {
     const Crash crash = timeline_.oneIn(2) ? Crash::Kill : Crash::PowerCut;
-    switch (timeline_.random.below(6)) {
+    switch (timeline_.random.below(7)) {
       case 0: return member.crash(crash);
       case 1: return offerOtherStore(member);
       case 2: member.crashAfter(timeline_.random.below(12), crash, Worker::Machine); break;
       case 3: member.store.failsNextSync = swarm_.has("failed sync of a store"); break;
+      case 4: return interruptLoad(member);
       default: break;
     }
     await(member, member.snapshot(2s));
+  }
+
+  // The others compact their logs meanwhile, so the member needs a snapshot.
+  void interruptLoad(SimulatedMember& member) {
+    if (cluster_.members.size() < 3 || !swarm_.has("kill in a store")) return;
+    member.crash(Crash::Kill);
+    for (SimulatedMember& other : cluster_.members) {
+      if (other.isAwake()) await(other, other.call({}, 2s));
+      if (other.isAwake()) await(other, other.snapshot(2s));
+    }
+    member.killIn(StoreCall::Load);
   }
 
   // No disk loses what it has synced. So only a passing fault excuses a refusal.
@@ -90,6 +100,7 @@ class StoreRun {
 
   // A copy of the member meets that store, so that the cluster goes on whatever it decides.
   void offerOtherStore(SimulatedMember& member) {
+    if (!swarm_.strikes("foreign store")) return;
     member.crash(Crash::Kill);
     SimulatedMember& copy = cluster_.copyOf(member);
     Contents other{.firstState = 2};
@@ -107,7 +118,7 @@ class StoreRun {
   Cluster cluster_;
   Timeline& timeline_ = cluster_.timeline;
   Swarm swarm_;
-  Nemesis nemesis_{swarm_, endOfFaults};
+  Nemesis nemesis_{swarm_};
   std::uint64_t values_ = 0;
 };
 

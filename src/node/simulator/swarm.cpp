@@ -12,18 +12,39 @@ Random randomOf(const Row& row, std::uint64_t seed, std::uint32_t purpose) {
   return Random::stream(hashWith(seed, hashOf(row.name)), purpose, 0);
 }
 
+bool isDrawn(std::string_view name, std::uint64_t seed, Profile profile) {
+  const Row& row = *Rows::find(name);
+  const auto column = std::to_underlying(profile);
+  if (Rows::forced.contains(name)) return true;
+  return randomOf(row, seed, 1U + column).below(100) < row.percent.at(column) &&
+         (row.needs.empty() || isDrawn(row.needs, seed, profile));
+}
+
 }  // namespace
 
-bool Rows::has(std::string_view name) { return std::ranges::count(all(), name, &Row::name) != 0; }
+const Row* Rows::find(std::string_view name) {
+  for (const Row& row : all()) {
+    if (row.name == name) return &row;
+  }
+  return nullptr;
+}
+
+std::uint32_t drawFounders(std::uint64_t seed, Profile profile) {
+  if (!isDrawn("other size", seed, profile)) return 3;
+  constexpr std::array sizes{5U, 4U, 2U, 1U};
+  const bool losesLeaders = profile == Profile::Slow || profile == Profile::Leases;
+  return sizes.at(Random::stream(seed, 1, 0).below(losesLeaders ? 2 : 4));
+}
 
 Swarm::Swarm(Cluster& its, std::uint64_t seed, Profile profile) : cluster(its), seed_(seed) {
-  const auto column = std::to_underlying(profile);
   std::string names;
   for (const Row& row : Rows::all()) {
-    const bool isDrawn = randomOf(row, seed, 1U + column).below(100) < row.percent.at(column);
-    if (!isDrawn && !Rows::forced.contains(row.name)) continue;
+    if (!isDrawn(row.name, seed, profile)) continue;
     drawn_.push_back(&row);
     names += words(names.empty() ? "" : ", ", row.name);
+  }
+  for (const Row& row : Rows::settings()) {
+    if (has(row.name)) cluster.timeline.counters[row.name] = 1;
   }
   cluster.timeline.note(words("seed ", seed));
   cluster.timeline.note("its rows: " + names);
@@ -32,23 +53,27 @@ Swarm::Swarm(Cluster& its, std::uint64_t seed, Profile profile) : cluster(its), 
   for (SimulatedMember& member : cluster.members) equip(member);
 }
 
+Swarm::~Swarm() {
+  for (SimulatedMember& member : cluster.members) member.judges.clear();
+}
+
 bool Swarm::has(std::string_view name) const {
-  RAFT_ASSERT(Rows::has(name), "the list has the row");
-  const auto found = std::ranges::find(drawn_, name, &Row::name);
-  if (found == drawn_.end()) return false;
-  if (std::holds_alternative<std::monostate>((*found)->effect))
-    cluster.timeline.counters[(*found)->name] = 1;
-  return true;
+  const Row* row = Rows::find(name);
+  RAFT_ASSERT(row != nullptr, "the list has the row");
+  return std::ranges::count(drawn_, row) != 0;
+}
+
+bool Swarm::strikes(std::string_view name) const {
+  if (has(name)) ++cluster.timeline.counters[Rows::find(name)->name];
+  return has(name);
 }
 
 void Swarm::equip(SimulatedMember& member) {
-  member.judges = {&excuses, &causes, &promises_, &grants_};
+  member.judges = {&excuses, &causes, &rewinds, &promises_, &grants_};
   if (guest != nullptr) member.judges.push_back(guest);
   for (const Row* row : drawn_) {
     const auto* set = std::get_if<Row::Setting>(&row->effect);
-    if (set == nullptr) continue;
-    (*set)(cluster, member, randomOf(*row, seed_, 0));
-    cluster.timeline.counters[row->name] = 1;
+    if (set != nullptr) (*set)(cluster, member, randomOf(*row, seed_, 0));
   }
 }
 

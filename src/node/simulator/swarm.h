@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <ranges>
 #include <set>
 #include <span>
 #include <string>
@@ -16,6 +17,7 @@
 #include "node/simulator/excuses.h"
 #include "node/simulator/grant_judge.h"
 #include "node/simulator/promise_checks.h"
+#include "node/simulator/rewind_judge.h"
 
 namespace raft::node::simulator {
 
@@ -33,32 +35,47 @@ struct Row {
 
   std::string_view name;
   std::array<std::uint8_t, 6> percent;  // of the runs that draw it, by Profile
-  // Without one, the run asks Swarm::has().
+  // Without one, the run asks Swarm::has() for a setting, and Swarm::strikes() for a fault.
   std::variant<std::monostate, Setting, void (Nemesis::*)(), void (Faults::*)(),
                void (Operator::*)(), void (Operator::*)(Volume&)>
       effect = {};
+  std::string_view needs = {};  // a run without that row lacks this one, too
 };
 
 struct Rows {
-  static std::span<const Row> all();
-  static bool has(std::string_view name);
+  static std::span<const Row> settings();
+  static std::span<const Row> faults();  // with the operators' steps
+  static auto all() { return std::array{settings(), faults()} | std::views::join; }
+  // Null if the list lacks it.
+  static const Row* find(std::string_view name);
+  // Why no run can have both. Empty if one can.
+  static std::string_view whyApart(const Row& setting, const Row& fault);
   // Every run draws these, whatever their weights.
   static inline std::set<std::string, std::less<>> forced = {};
 
  private:
-  static const Row list[];
+  static const Row settings_[];
+  static const Row faults_[];
 };
 
-// The rows and the judges of one run. A counter with a row's name tells how often it was tried.
+// How many founders that run has.
+std::uint32_t drawFounders(std::uint64_t seed, Profile profile);
+
+// The rows and the judges of one run. A counter with a row's name shows that the run has that
+// setting, or how often that fault has begun.
 class Swarm {
  public:
   // Gives its settings and judges to each member, also to later ones. Most count from a start.
   Swarm(Cluster& its, std::uint64_t seed, Profile profile);
   Swarm(const Swarm&) = delete;
+  ~Swarm();
 
   // Requires that the list has that row.
   bool has(std::string_view name) const;
-  // The drawn rows that are functions of `actor`.
+  // The same, for a fault that then begins.
+  bool strikes(std::string_view name) const;
+  // The drawn rows that are functions of `actor`. One that finds nothing to do adds nothing to the
+  // story, and does not count.
   template <class... Arguments, class Actor>
   std::vector<std::function<void(Arguments...)>> actionsOf(Actor& actor) const {
     std::vector<std::function<void(Arguments...)>> actions;
@@ -66,8 +83,9 @@ class Swarm {
       const auto* act = std::get_if<void (Actor::*)(Arguments...)>(&row->effect);
       if (act == nullptr) continue;
       actions.emplace_back([this, &actor, row, act](Arguments... arguments) {
-        ++cluster.timeline.counters[row->name];
+        const std::size_t before = cluster.timeline.story().size();
         std::invoke(*act, actor, arguments...);
+        if (cluster.timeline.story().size() != before) ++cluster.timeline.counters[row->name];
       });
     }
     return actions;
@@ -79,13 +97,14 @@ class Swarm {
   Cluster& cluster;
   Excuses excuses{cluster.timeline, cluster.checks};
   CauseJudge causes{cluster};
+  RewindJudge rewinds{cluster, causes};
 
  private:
   void equip(SimulatedMember& member);
 
   std::uint64_t seed_;
   std::vector<const Row*> drawn_ = {};
-  PromiseChecks promises_{cluster.timeline};
+  PromiseChecks promises_{cluster.timeline, causes};
   GrantJudge grants_{cluster};
 };
 

@@ -1,6 +1,7 @@
 // What the swarm reaches, and the faults of the node that its unused rows find.
 #include "node/simulator/swarm.h"
 
+#include <numeric>
 #include <set>
 #include <string>
 
@@ -49,9 +50,6 @@ TEST(Seeded, RunsContainEachKindOfPacketAlarmAndFile) {
   list.lacking.erase("certificateInvalid");  // the runtime raises it
   list.lacking.erase("stateNotFresh");       // only the row "save with a stamp" leads to it
   list.lacking.erase("store-uncopied");      // only "no save while empty" does
-  // These seeds do not reach these two, which only directed tests cover.
-  list.lacking.erase("commitStalled");
-  list.lacking.erase("mixedHistories");
   Swarm::guest = &list;
   for (std::uint64_t seed = 1; seed <= 250 && !list.lacking.empty(); ++seed) {
     for (const Runner run : {runSeed, runOperator, runSlowly, runWithStores, runWithLeases})
@@ -64,6 +62,19 @@ TEST(Seeded, RunsContainEachKindOfPacketAlarmAndFile) {
 TEST(Rows, HaveDifferentNames) {
   std::set<std::string_view> names;
   for (const Row& row : Rows::all()) EXPECT_TRUE(names.insert(row.name).second) << row.name;
+}
+
+TEST(Rows, GiveEachSettingARunWithEachFaultOrAReason) {
+  const auto isOn =
+      std::views::filter([](const Row& it) { return std::ranges::max(it.percent) != 0; });
+  for (const Row& setting : Rows::settings() | isOn) {
+    for (const Row& fault : Rows::faults() | isOn) {
+      const int shared = std::inner_product(setting.percent.begin(), setting.percent.end(),
+                                            fault.percent.begin(), 0);
+      EXPECT_TRUE(shared != 0 || !Rows::whyApart(setting, fault).empty())
+          << "no column has both " << setting.name << " and " << fault.name;
+    }
+  }
 }
 
 // Once such a fault is fixed, its test fails. Give its row weights then, and delete the test.

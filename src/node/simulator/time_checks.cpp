@@ -29,10 +29,10 @@ void TimeChecks::proposed(const Propose& propose, const Server& leader) {
     if (machine::holds<machine::SetTime>(entry.bytes()))
       setTimeEntries_.insert(leader.log.lastIndex());
     const auto stamp = wire::valueOf<machine::StampedPayload>(entry.bytes());
+    if (stamp) lastStamp_ = Duration(stamp->time);
     if (!stamp || hasMisledMajority_) continue;
     if (!everAhead_.empty()) ++timeline_.counters["stamps despite a wrong clock"];
-    const Duration busy = leader.clock.latest - timeline_.now();  // see SimulatedMember::beBusy()
-    const Duration lead = Duration(stamp->time) - trueTime() - std::max<Duration>(busy, 0s);
+    const Duration lead = lastStamp_ - std::max(trueTime(), latestReading_);
     if (lead <= (everAhead_.empty() ? 0s : maxClockSkew)) continue;
     timeline_.fail(words("member ", leader.id, " stamps a time that is ", spanText(lead),
                          " ahead, although no majority's clocks have been"));

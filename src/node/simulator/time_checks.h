@@ -24,6 +24,12 @@ class TimeChecks {
   void applied(const Context& context);
   // The time of the last command.
   Duration lastTime() const { return last_.time; }
+  // A busy member reads its clock so much later than the present (SimulatedMember::beBusy()).
+  void clockIsRead(Duration later) {
+    latestReading_ = std::max(latestReading_, trueTime() + later);
+  }
+  // The time of the last entry that a leader has proposed.
+  Duration lastStamp() const { return lastStamp_; }
   // The voters of the leader that has made the last step.
   ServerSet voters() const { return voters_; }
 
@@ -36,6 +42,8 @@ class TimeChecks {
   bool hasMisledMajority_ = false;
   std::set<Index> setTimeEntries_ = {};
   Context last_ = {};
+  Duration latestReading_ = {};
+  Duration lastStamp_ = {};
 };
 
 }  // namespace raft::node::simulator

@@ -88,7 +88,8 @@ TEST_F(Volumes, EachLostVolumeIsReplacedInTurn) {
 
 TEST_F(Volumes, TheOperatorRemovesAMemberThatIsWipedBeforeItsMoveIsRecorded) {
   Swarm swarm(cluster, 1, Profile::Faults);
-  Faults faults(swarm, timeline.now(), [](SimulatedMember&) {});
+  Faults faults(swarm);
+  faults.injectUntil(timeline.now());
   timeline.run(5s);
   SimulatedMember& old = follower();
   old.settings.address = cluster.newAddress();

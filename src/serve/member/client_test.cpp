@@ -23,6 +23,14 @@ TEST_F(Clients, LargeWritesWaitForTheirTurn) {
   for (const auto& stream : streams) EXPECT_EQ(stream->received, "+OK\r\n");
 }
 
+TEST_F(Clients, EarlierRequestsDoNotMakeAClientOfABusyMemberSlow) {
+  FakeStream& stream = connect(inResp({"set", "k", megabytes(5)}));
+  run();
+  stream.handlers.received(inResp({"set", "k", megabytes(7)}).substr(0, 5'000'000));
+  stream.hasSentMore = true;
+  EXPECT_TRUE(clients.at(1).waitsForMember());
+}
+
 TEST_F(Clients, WritesThatWaitFailWithTheOneBeforeThem) {
   member.hasLeader = false;
   const FakeStream& first = connect(inResp({"set", "k", megabytes(5)}));

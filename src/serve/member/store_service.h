@@ -49,6 +49,8 @@ class StoreService {
   const MetricsSample& sample();
   // What clients hold at this member, by name. Each is 0 once all have left and their calls ended.
   std::map<std::string_view, std::uint64_t> holdings() const;
+  // What its sessions share.
+  const redis::ServerContext& context() const { return shared_.service; }
 
   // Runs every tickInterval.
   std::function<void()> onTick = [] {};

@@ -24,7 +24,7 @@ class Bulk final : public Workload {
   void judge() override {
     world_.insist({{"SET", "bulk:last", "", "PX", "50"}});
     world_.await([this] {
-      const redis::Store* store = world_.servers.front().process->store();
+      const redis::Store* store = world_.firstStore();
       const bool isFreed = store != nullptr && store->data().nextDeadline() == redis::never;
       return isFreed ? "" : "an expired key stays";
     });

@@ -18,33 +18,35 @@ struct CacheKind {
 constexpr auto cacheKinds = std::to_array<CacheKind>(
     {{"allkeys-lru"}, {"volatile-lru"}, {"volatile-ttl"}, {"volatile-lru", true}});
 
+// The TTLs outlast any jump of the clocks.
 // Scripts select their database, since a pipeline would go on after a SELECT that has failed.
 constexpr const char* fillScript = R"(
   for i = 1, 50 do redis.call('ZADD', 'scores', i, string.rep('m', 80) .. i) end
   redis.call('SELECT', 1)
   for i = 1, 60 do
     redis.call('SET', i, string.rep('.', 500))
-    if ARGV[1] ~= 'pin' then redis.call('EXPIRE', i, 9000) end
+    if ARGV[1] ~= 'pin' then redis.call('EXPIRE', i, 9000000) end
   end
   redis.call('SELECT', 2)
-  for i = 1, 8 do redis.call('SETEX', i, 9000, 'session') end)";
+  for i = 1, 8 do redis.call('SETEX', i, 9000000, 'session') end)";
 
 // Caches a page, and then renews all sessions. Returns how many are missing, or the error's code.
 constexpr const char* visitScript = R"(
   redis.call('SELECT', 1)
   local failure = redis.pcall('SET', KEYS[1], string.rep('.', 500)).err
+  if failure and failure:find('disks') then return {err = failure} end
   if failure then return failure:sub(1, 3) end
-  if ARGV[1] ~= 'pin' then redis.call('EXPIRE', KEYS[1], 9000) end
+  if ARGV[1] ~= 'pin' then redis.call('EXPIRE', KEYS[1], 9000000) end
   redis.call('SELECT', 2)
   local missing = 8
-  for i = 1, 8 do missing = missing - redis.call('EXPIRE', i, 9000) end
+  for i = 1, 8 do missing = missing - redis.call('EXPIRE', i, 9000000) end
   return missing)";
 
 // Caches a page, and counts a try in the key with the nearest deadline.
 constexpr const char* tryScript = R"(
   redis.call('SELECT', 1)
-  redis.call('SETEX', KEYS[1], 9000, string.rep('.', 500))
-  redis.call('SET', 'tries', 0, 'NX', 'EX', 1000)
+  redis.call('SETEX', KEYS[1], 9000000, string.rep('.', 500))
+  redis.call('SET', 'tries', 0, 'NX', 'EX', 1000000)
   return redis.call('INCR', 'tries'))";
 
 class Cache final : public Workload {
@@ -52,7 +54,7 @@ class Cache final : public Workload {
   // The held lock is the oldest key, and has the nearest deadline.
   explicit Cache(World& world) : world_(world), kind_(world.timeline.oneOf(cacheKinds)) {
     world.timeline.note(node::words("the cache has ", kind_.policy, ", and pages ", pageMode()));
-    world.insist({{"SET", "lock:held", "owner", "EX", "900"}});
+    world.insist({{"SET", "lock:held", "owner", "EX", "900000"}});
     world.insist({{"EVAL", fillScript, "0", pageMode()}});
     world.insist({{"CONFIG", "SET", "maxmemory", std::to_string(cacheLimit), "maxmemory-databases",
                    "1,2", "maxmemory-policy", std::string(kind_.policy)}});
@@ -68,7 +70,7 @@ class Cache final : public Workload {
     if (kind_.policy == "volatile-ttl") judgeRateLimit();
     demand(world_.insist({{"GET", "lock:held"}}).reply.text == "owner", "a held lock is lost");
     world_.await([this] {
-      const redis::Store* store = world_.servers.front().process->store();
+      const redis::Store* store = world_.firstStore();
       return store != nullptr && isBounded(store->data()) ? "" : "the cache exceeds the limit";
     });
   }
@@ -96,9 +98,10 @@ class Cache final : public Workload {
   // Each lock has its own key, since a write of unknown outcome may take effect late.
   void lock(Client& client) {
     const std::string key = "lock:" + world_.newValue();
-    client.call({{"SET", key, "", "NX", "EX", "900"}}, [this, &client, key](const Answer& answer) {
-      if (answer.call.isDone()) release(client, key);
-    });
+    client.call({{"SET", key, "", "NX", "EX", "900000"}},
+                [this, &client, key](const Answer& answer) {
+                  if (answer.call.isDone()) release(client, key);
+                });
   }
 
   void release(Client& client, const std::string& key) {

@@ -144,19 +144,30 @@ linear::Outcome Client::outcomeOf(const RespReply& reply) const {
   const std::string code = reply.errorCode();
   const bool isAborted =
       code == "EXECABORT" && std::ranges::any_of(answer_.replies, &RespReply::isError);
-  if (isAborted || endsConnection(reply)) return linear::Outcome::NotDone;
+  if (isAborted || endsConnection(reply) || meetsFullDisk(reply)) return linear::Outcome::NotDone;
   expect(acceptsAnyError || ((code == "CLUSTERDOWN" || code == "UNKNOWN") && hasCauseToFail()),
          reply);
   return code == "CLUSTERDOWN" ? linear::Outcome::NotDone : linear::Outcome::Unknown;
 }
 
-// Without a fault, the load alone may use up a short timeout, or leave a member so far behind that
-// a snapshot takes the place of a reply.
+// An error must come from the node, whose judge demands a cause, or from a stop. That judge accepts
+// any call that has waited until its deadline, but without a fault only a short timeout runs out.
 bool Client::hasCauseToFail() const {
-  const Duration timeout = world_.settings.member.timeout;
-  return !world_.swarm.causes.isCalmSince(answer_.call.begin) ||
-         (timeout < 1s && world_.now() >= answer_.call.begin + timeout) ||
-         world_.swarm.causes.hasFetched(world_.servers[server_].member);
+  node::simulator::CauseJudge& causes = world_.swarm.causes;
+  const SimulatedServer& server = world_.servers[server_];
+  const Time begin = answer_.call.begin;
+  if (!server.process || !server.process->owns(socket_) || server.process->isStopping())
+    return true;
+  if (world_.settings.member.timeout < 1s || !causes.isCalmSince(begin) ||
+      !server.member.isEstablished() || server.member.mayStop)
+    return causes.hasFailedSince(server.member, begin);
+  return causes.hasFailedSince(server.member, begin, Error::Code::ReplyLost) ||
+         causes.hasFailedSince(server.member, begin, Error::Code::Overloaded);
+}
+
+bool Client::meetsFullDisk(const RespReply& reply) const {
+  return reply.text.contains("OOM command not allowed while the disks are full") &&
+         world_.swarm.causes.hasCause(world_.servers[server_].member, Error::Code::NoRoom);
 }
 
 void Client::finish(linear::Outcome outcome) {

@@ -70,6 +70,7 @@ class Client {
   void take(const RespReply& reply);
   linear::Outcome outcomeOf(const RespReply& reply) const;
   bool hasCauseToFail() const;
+  bool meetsFullDisk(const RespReply& reply) const;
   void finish(linear::Outcome outcome);
   void scheduleStep();
 

@@ -9,7 +9,7 @@ namespace raft::torment::simulator {
 namespace {
 
 constexpr const char* publishScript =
-    "redis.call('PUBLISH', ARGV[1], ARGV[2]) return redis.call('PUBLISH', ARGV[3], ARGV[4])";
+    "redis.call(ARGV[5], ARGV[1], ARGV[2]) return redis.call(ARGV[5], ARGV[3], ARGV[4])";
 
 class Messages final : public Workload {
  public:
@@ -60,8 +60,8 @@ class Messages final : public Workload {
     std::size_t subscription;
   };
 
-  static Words commandOf(const Message& message) {
-    return {"PUBLISH", message.channel, message.text};
+  Words commandOf(const Message& message) const {
+    return {verbs_[0], message.channel, message.text};
   }
   Message newMessage() {
     return {world_.timeline.oneOf(channels_), world_.newValue() + std::string(paddingBytes_, '.')};
@@ -72,8 +72,9 @@ class Messages final : public Workload {
     if (world_.timeline.oneIn(2)) return publish(client, {a}, {commandOf(a)});
     const Message b = newMessage();
     if (world_.timeline.oneIn(4)) {
-      return publish(client, {a, b},
-                     {{"EVAL", publishScript, "0", a.channel, a.text, b.channel, b.text}});
+      return publish(
+          client, {a, b},
+          {{"EVAL", publishScript, "0", a.channel, a.text, b.channel, b.text, verbs_[0]}});
     }
     publish(client, {a, b}, {{"MULTI"}, commandOf(a), commandOf(b), {"EXEC"}});
   }
@@ -85,10 +86,9 @@ class Messages final : public Workload {
   }
 
   void subscribe(Client& client) {
-    const bool isPattern = world_.timeline.oneIn(2);
+    const bool isPattern = verbs_[0] == "PUBLISH" && world_.timeline.oneIn(2);
     const Words channels = isPattern ? channels_ : Words{channels_.front()};
-    const Words command =
-        isPattern ? Words{"PSUBSCRIBE", "news:*"} : Words{"SUBSCRIBE", channels[0]};
+    const Words command = isPattern ? Words{"PSUBSCRIBE", "news:*"} : Words{verbs_[1], channels[0]};
     client.call({command}, [this, &client, channels](const Answer& answer) {
       if (!answer.call.isDone()) return client.leave(Departure::Close);
       const std::vector<RespReply>& words = answer.reply.elements;
@@ -128,6 +128,7 @@ class Messages final : public Workload {
 
   World& world_;
   const std::size_t paddingBytes_;
+  const Words verbs_ = world_.anyOf({{"PUBLISH", "SUBSCRIBE"}, {"SPUBLISH", "SSUBSCRIBE"}});
   const Words channels_ = {"news:x", "news:y"};
   MessageHistory history_ = {};
   std::map<std::string, Listener> listeners_ = {};  // by the client's name

@@ -54,15 +54,24 @@ class Objects final : public Workload {
  private:
   using Action = void (Objects::*)(Client&);
 
+  Words readOf(const std::string& key) {
+    return world_.anyOf({{"GET", key},
+                         {"MGET", key},
+                         {"GETEX", key, "PERSIST"},
+                         {"EVAL_RO", "return redis.call('GET', KEYS[1])", "1", key}});
+  }
+
   void get(Client& client) {
     perform(client, "reads", register_, Function::Read, {{false, "register"}},
-            {{"GET", "register"}});
+            {readOf("register")});
   }
 
   void set(Client& client) {
     lastValue_ = world_.newValue();
     perform(client, "writes", register_, Function::Write, {{true, "register", lastValue_}},
-            {{"SET", "register", lastValue_}});
+            {world_.anyOf({{"SET", "register", lastValue_},
+                           {"MSET", "register", lastValue_},
+                           {"SET", "register", lastValue_, "KEEPTTL"}})});
   }
 
   void setIfEqual(Client& client) {
@@ -80,7 +89,7 @@ class Objects final : public Workload {
   }
 
   void getCounter(Client& client) {
-    perform(client, "reads", counter_, Function::Read, {{false, "counter"}}, {{"GET", "counter"}});
+    perform(client, "reads", counter_, Function::Read, {{false, "counter"}}, {readOf("counter")});
   }
 
   // To the checker, the new number is the result of a read during the addition.
@@ -89,7 +98,11 @@ class Objects final : public Workload {
         counter_.call({client.name, Function::Read, {{false, "counter"}}}, world_.now());
     const std::size_t add =
         counter_.call({client.name, Function::Add, {{true, "counter", "1"}}}, world_.now());
-    client.call({{"INCR", "counter"}}, [=, this](const Answer& answer) {
+    const Words command = world_.anyOf({{"INCR", "counter"},
+                                        {"INCRBY", "counter", "1"},
+                                        {"DECRBY", "counter", "-1"},
+                                        {"INCRBYFLOAT", "counter", "1"}});
+    client.call({command}, [=, this](const Answer& answer) {
       counter_.respond(add, answer.call.outcome, {}, world_.now());
       counter_.respond(read, answer.call.outcome, {answer.reply.text}, world_.now());
     });
@@ -124,9 +137,13 @@ class Objects final : public Workload {
 
   void transactIfUnchanged(Client& client) {
     const std::string key = anyKey();
-    client.call({{"WATCH", key}, {"GET", key}}, [this, &client, key](const Answer& answer) {
-      const bool isWatching =
-          answer.call.isDone() && !answer.replies[0].isError() && client.isConnected();
+    Commands commands = {{"WATCH", key}, {"GET", key}};
+    if (world_.swarm.has("rare commands") && world_.timeline.oneIn(2))
+      commands.insert(commands.begin(), {{"SELECT", "3"}, {"WATCH", key}, {"SELECT", "0"}});
+    client.call(commands, [this, &client, key](const Answer& answer) {
+      const bool isWatching = answer.call.isDone() &&
+                              std::ranges::none_of(answer.replies, &RespReply::isError) &&
+                              client.isConnected();
       isWatching ? setWatched(client, key, valuesIn(answer.reply)) : client.leave(Departure::Close);
     });
   }

@@ -69,13 +69,6 @@ class Process::LoopPort final : public Port {
 
 Process::Process(Cluster& cluster, SimulatedMember& simulated, serve::ServerSettings settings)
     : cluster_(cluster), simulated_(simulated), settings_(std::move(settings)) {
-  simulated.makeMachine = [this] { return attach(); };
-  simulated.beforeTurn = [this] { beforeTurn(); };
-  simulated.afterTurn = [this] { afterTurn(); };
-  simulated.onEvent = [this](const node::Event& event) {
-    if (std::holds_alternative<node::event::Stopped>(event)) member_.board.noteClosing();
-    service_.onEvent(event);
-  };
   service_.onTick = [this] { ++ticks_; };
   service_.adjust(simulated.serviceSettings);
 }
@@ -91,6 +84,11 @@ std::unique_ptr<machine::Machine> Process::attach() {
   std::unique_ptr<machine::Machine> machine = service_.newMachine();
   member_.machine = machine.get();
   return machine;
+}
+
+void Process::onEvent(const node::Event& event) {
+  if (std::holds_alternative<node::event::Stopped>(event)) member_.board.noteClosing();
+  service_.onEvent(event);
 }
 
 void Process::end(bool hasLostPower) {
@@ -155,6 +153,17 @@ void Process::afterTurn() {
   if (member_.board.leader() != leader) service_.onLeaderChanged();
   finishCalls();
   if (member_.calls.hasIncoming()) simulated_.wake();
+  if (store() != nullptr) checkSessions();
+}
+
+// An idle client cannot tell whether its rights are current.
+void Process::checkSessions() const {
+  for (const auto& [id, session] : service_.context().sessions) {
+    if (session->isClosed() ||
+        session->user() == store()->data().users.findEnabled(session->userId()))
+      continue;
+    timeline_.fail(node::words(simulated_.name(), " keeps outdated rights for client ", id));
+  }
 }
 
 void Process::finishCalls() {

@@ -17,9 +17,14 @@ using node::simulator::SimulatedMember;
 
 class Process final : private serve::Host {
  public:
-  // Sets the member's hooks. Start the member next, and call end() once it is down.
   Process(Cluster& cluster, SimulatedMember& simulated, serve::ServerSettings settings);
   Process(const Process&) = delete;
+
+  // As in node::simulator::Service.
+  std::unique_ptr<machine::Machine> attach();
+  void beforeTurn();
+  void afterTurn();
+  void onEvent(const node::Event& event);
   // As in the runtime, the status is there before a client can use the store.
   void onStarted() { member_.board.publish(simulated_.status()); }
   void end(bool hasLostPower);
@@ -59,12 +64,10 @@ class Process final : private serve::Host {
   void releaseMemory() override {}
 
   Duration wallTime() const { return cluster_.checks.time.trueTime() + simulated_.wallOffset; }
-  std::unique_ptr<machine::Machine> attach();
   const machine::Machine* peek() const;
   void after(Duration delay, std::function<void()> work);
-  void beforeTurn();
-  void afterTurn();
   void finishCalls();
+  void checkSessions() const;
   void pollUntilSettled(Time since, std::uint64_t tick, std::function<void()> then);
 
   Cluster& cluster_;

@@ -5,15 +5,29 @@
 
 #include "node/words.h"
 #include "torment/messaging/queue_judge.h"
+#include "torment/simulator/queue_kinds.h"
 #include "torment/simulator/workload.h"
 
 namespace raft::torment::simulator {
 namespace {
 
+QueueKind drawQueueKind(World& world) {
+  const std::vector<QueueKind> kinds = queueKinds();
+  if (world.swarm.has("rare commands")) return world.timeline.oneOf(kinds);
+  return kinds[world.timeline.oneIn(4) ? 1 : 0];
+}
+
+Words filled(Words command, const std::string& blank, const std::string& value) {
+  std::ranges::replace(command, blank, value);
+  return command;
+}
+
 class Queue final : public Workload {
  public:
-  explicit Queue(World& world) : world_(world) {
-    history_.isReliable = world.timeline.oneIn(4);
+  explicit Queue(World& world) : world_(world), kind_(drawQueueKind(world)) {
+    world.timeline.note("the consumers use " + kind_.pops[0][0]);
+    if (!kind_.setUp.empty()) world.insist({kind_.setUp});
+    history_.isReliable = !kind_.removal.empty();
     redelivers_ = !history_.isReliable && world.timeline.oneIn(2);
     if (redelivers_) world.insist({{"CONFIG", "SET", "redelivery", "yes"}});
   }
@@ -35,7 +49,7 @@ class Queue final : public Workload {
 
   void judge() override {
     const Answer rest = world_.insist(
-        {{"MULTI"}, {"LRANGE", "queue", "0", "-1"}, {"LRANGE", "moved", "0", "-1"}, {"EXEC"}});
+        {{"MULTI"}, {"EVAL", kind_.waiting, "0"}, {"EVAL", kind_.taken, "0"}, {"EXEC"}});
     if (world_.hasFailed()) return;
     history_.finalRead = rest.call;
     for (const RespReply& job : rest.reply.elements.at(0).elements)
@@ -56,16 +70,15 @@ class Queue final : public Workload {
  private:
   void produce(Client& client) {
     const std::string job = world_.newValue();
-    client.call({{"RPUSH", "queue", job}}, [this, job](const Answer& answer) {
-      history_.pushes.push_back({answer.call, job});
-    });
+    client.call(
+        {filled(world_.anyOf(kind_.pushes), "JOB", job)},
+        [this, job](const Answer& answer) { history_.pushes.push_back({answer.call, job}); });
   }
 
   void consume(Client& client) {
     const auto millis = static_cast<int>(100 + world_.timeline.random.below(900));
-    Words command = {"BLPOP", "queue"};
-    if (history_.isReliable) command = {"BLMOVE", "queue", "moved", "LEFT", "LEFT"};
-    command.push_back(node::words("0.", millis));
+    Words command = filled(world_.anyOf(kind_.pops), "SECONDS", node::words("0.", millis));
+    command = filled(command, "MILLIS", node::words(millis));
     client.call({command}, [this, &client, millis](const Answer& answer) {
       history_.pops.push_back({.call = answer.call, .timeout = millis * 1ms});
       onPop(client, history_.pops.size() - 1, answer);
@@ -80,18 +93,23 @@ class Queue final : public Workload {
     if (reply.kind == RespReply::Kind::Null) {
       ++world_.timeline.counters["pops timed out"];
       client.expect(pop.call.end - pop.call.begin >= pop.timeout, reply);
+    } else if (reply.elements.size() == 1) {  // one stream, with one entry
+      const std::vector<RespReply>& entry =
+          reply.elements[0].elements.at(1).elements.at(0).elements;
+      pop.job = entry.at(1).elements.at(1).text;
+      remove(client, index, filled(kind_.removal, "ID", entry[0].text));
     } else if (history_.isReliable) {
       pop.job = reply.text;
-      remove(client, index, reply.text);
-    } else if (client.expect(reply.elements.size() == 2, reply)) {
-      pop.job = reply.elements[1].text;
+      remove(client, index, filled(kind_.removal, "JOB", reply.text));
+    } else if (client.expect(reply.elements.size() >= 2, reply)) {
+      pop.job = poppedIn(reply);
       if (answer.socket->isClosed()) return;  // the member cannot know that the reply has arrived
       whenSettled(answer, [this, index] { markReleased(index); });
     }
   }
 
-  void remove(Client& client, std::size_t index, const std::string& job) {
-    client.call({{"LREM", "moved", "0", job}}, [this, index](const Answer& answer) {
+  void remove(Client& client, std::size_t index, const Words& command) {
+    client.call({command}, [this, index](const Answer& answer) {
       Call& removal = history_.pops[index].removal = answer.call;
       if (removal.isDone() && answer.reply.text != "1") removal.outcome = linear::Outcome::Mismatch;
     });
@@ -140,6 +158,7 @@ class Queue final : public Workload {
   }
 
   World& world_;
+  const QueueKind kind_;
   QueueHistory history_ = {.name = "queue"};
   bool redelivers_ = false;
   std::set<std::size_t> released_ = {};  // indexes of pops

@@ -1,7 +1,6 @@
 #include "torment/simulator/run.h"
 
 #include "node/words.h"
-#include "torment/simulator/faults.h"
 #include "torment/simulator/workload.h"
 
 namespace raft::torment::simulator {
@@ -29,14 +28,40 @@ Workloads drawCacheWorkloads(World& world) {
   Workloads workloads;
   workloads.push_back(cacheWorkload(world));
   workloads.push_back(queueWorkload(world));
+  if (world.swarm.has("message workload")) workloads.push_back(messageWorkload(world));
+  for (const char* row : {"bulk workload", "user workload"}) world.timeline.counters.erase(row);
   if (world.swarm.has("object workload")) workloads.push_back(objectWorkload(world));
   return workloads;
 }
 
-// Waits until all servers are up, and `whyNot` has no complaint about any.
+void administer(World& world, const char* verb, const char* counter) {
+  world.timeline.note(node::words("the operator sends RAFT ", verb));
+  Client& client = world.newClient();
+  const SimulatedServer& server = world.timeline.oneOf(world.servers);
+  if (!server.member.isEstablished()) return;  // a snapshot would wait for its admission
+  client.onlyServer = server.index();
+  client.acceptsAnyError = true;
+  client.call({{"RAFT", verb}}, [&world, &client, counter](const Answer& answer) {
+    if (answer.call.isDone()) ++world.timeline.counters[counter];
+    client.leave(Departure::Close);
+  });
+}
+
+// Two of the operator's steps also go through the server's own commands.
+void startFaults(World& world) {
+  node::simulator::Nemesis::Actions steps;
+  if (world.swarm.has("snapshot"))
+    steps.emplace_back([&world] { administer(world, "SNAPSHOT", "snapshots on request"); });
+  if (world.swarm.has("transfer"))
+    steps.emplace_back([&world] { administer(world, "TRANSFER", "transfers"); });
+  world.faults.injectUntil(world.end, steps);
+}
+
+// Waits until all staying servers are up, and `whyNot` has no complaint about any.
 void awaitServers(World& world, const std::function<std::string(const SimulatedServer&)>& whyNot) {
   world.await([&]() -> std::string {
-    for (const SimulatedServer& server : world.servers) {
+    for (const SimulatedServer* each : world.staying()) {
+      const SimulatedServer& server = *each;
       const bool isUp =
           server.process && !server.process->isStopping() && server.process->store() != nullptr;
       const std::string why = isUp ? whyNot(server) : "is down, stops or loads";
@@ -60,9 +85,9 @@ void demandProgress(World& world) {
     if (!client.onPush) client.leave(Departure::Close);
   }
   awaitNewestVersion(world);
-  for (std::size_t server = 0; server < world.servers.size(); ++server) {
-    world.insist({{"DEL", "none"}}, server);
-    world.insist({{"GET", "none"}}, server);
+  for (const SimulatedServer* server : world.staying()) {
+    world.insist({{"DEL", "none"}}, server->index());
+    world.insist({{"GET", "none"}}, server->index());
   }
 }
 
@@ -78,15 +103,17 @@ void demandWholeBudgets(World& world) {
 
 void demandEqualStores(World& world) {
   awaitServers(world, [&](const SimulatedServer& server) {
-    const std::uint64_t first = world.servers.front().process->store()->digest();
-    return server.process->store()->digest() == first ? "" : "has another store than m1";
+    const std::uint64_t first = world.firstStore()->digest();
+    return server.process->store()->digest() == first ? "" : "has another store than the first";
   });
 }
 
 void demandCleanStops(World& world) {
   if (world.hasFailed()) return;
-  world.restartsServers = false;
-  for (const SimulatedServer& server : world.servers) server.process->stop();
+  world.faults.endRestarts();
+  for (const SimulatedServer& server : world.servers) {
+    if (server.process) server.process->stop();
+  }
   for (const SimulatedServer& server : world.servers) {
     world.await([&] { return server.process ? server.member.name() + " does not stop" : ""; });
   }
@@ -104,14 +131,12 @@ void play(World& world, Workloads (*draw)(World&)) {
   forEachWorkload(&Workload::start);
   startFaults(world);
   world.timeline.run(loadTime);
-  world.timeline.note("no further fault begins");
-  world.rewinds.check(world.timeline.oneOf(world.servers).member);
   demandProgress(world);
   forEachWorkload(&Workload::finish);
   demandWholeBudgets(world);
   forEachWorkload(&Workload::judge);
   demandEqualStores(world);
-  if (world.timeline.oneIn(4)) world.rewinds.checkIdle(world.timeline.oneOf(world.servers).member);
+  if (world.timeline.oneIn(4)) world.swarm.rewinds.checkIdle(world.staying().back()->member);
   demandCleanStops(world);
 }
 

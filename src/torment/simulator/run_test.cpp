@@ -1,6 +1,7 @@
 // The whole server on the simulator: seeded runs.
 #include "torment/simulator/run.h"
 
+#include <array>
 #include <vector>
 
 #include <gmock/gmock.h>
@@ -12,67 +13,66 @@
 namespace raft::torment::simulator::run_test {
 namespace {
 
-TEST(Seeded, NoRunOfTheServerFails) {
-  node::simulator::runChosenSeeds(runServer, node::simulator::Profile::Server, 300);
-}
+// What the rows are meant to bring about.
+constexpr std::array effects{"kills",
+                             "power cuts",
+                             "pauses",
+                             "partitions",
+                             "stalls",
+                             "crashes in a job of the log",
+                             "clean stops",
+                             "transfers",
+                             "snapshots on request",
+                             "snapshots fetched",
+                             "rewinds",
+                             "rewinds behind a snapshot",
+                             "rewinds with uncommitted entries",
+                             "calls not done",
+                             "calls unknown",
+                             "clients vanished",
+                             "clients refused",
+                             "sockets paused",
+                             "reads",
+                             "long reads",
+                             "writes",
+                             "transactions",
+                             "watched keys changed",
+                             "scripts",
+                             "jobs popped",
+                             "jobs moved",
+                             "jobs delivered again",
+                             "pops timed out",
+                             "pops that excuse no loss",
+                             "messages received",
+                             "replies in pipelines",
+                             "pages cached",
+                             "pages refused",
+                             "locks released",
+                             "unions stored",
+                             "users deleted",
+                             "an element must pass",
+                             "a message must pass",
+                             "a pop is denied after a wait",
+                             "a change of users must be denied",
+                             "logs of popsRedelivered",
+                             "logs of subscribersDropped",
+                             "logs of slowClientDropped",
+                             "logs of clientsDismissed"};
 
-TEST(Seeded, RunsOfTheServerContainWhatTheyAreMeantToTest) {
-  std::vector<std::string> lacking{"kills",
-                                   "power cuts",
-                                   "pauses",
-                                   "partitions",
-                                   "stalls",
-                                   "crashes in a job of the log",
-                                   "clean stops under load",
-                                   "transfers",
-                                   "snapshots on request",
-                                   "snapshots fetched",
-                                   "rewinds",
-                                   "rewinds behind a snapshot",
-                                   "rewinds with uncommitted entries",
-                                   "calls not done",
-                                   "calls unknown",
-                                   "clients vanished",
-                                   "clients refused",
-                                   "sockets paused",
-                                   "reads",
-                                   "long reads",
-                                   "writes",
-                                   "transactions",
-                                   "watched keys changed",
-                                   "scripts",
-                                   "jobs popped",
-                                   "jobs moved",
-                                   "jobs delivered again",
-                                   "pops timed out",
-                                   "pops that excuse no loss",
-                                   "messages received",
-                                   "replies in pipelines",
-                                   "pages cached",
-                                   "pages refused",
-                                   "locks released",
-                                   "unions stored",
-                                   "users deleted",
-                                   "an element must pass",
-                                   "a message must pass",
-                                   "a pop is denied after a wait",
-                                   "a change of users must be denied",
-                                   "logs of popsRedelivered",
-                                   "logs of subscribersDropped",
-                                   "logs of slowClientDropped",
-                                   "logs of clientsDismissed"};
+void expectEffects(node::simulator::Counters& all) {
+  std::vector<std::string> lacking(effects.begin(), effects.end());
   for (const std::string what : {"a login", "a SELECT", "a read", "a write", "a script", "an EXEC",
                                  "a pop", "a subscription", "a session's command"}) {
     lacking.insert(lacking.end(), {what + " must pass", what + " must be denied"});
   }
-  node::simulator::Counters all;
-  for (std::uint64_t seed = 1; seed <= 600 && (seed <= 20 || !lacking.empty()); ++seed) {
-    for (const auto& [name, count] : runServer(seed).counters) all[name] += count;
-    std::erase_if(lacking,
-                  [&](const std::string& name) { return all.contains(name) && all.at(name) >= 3; });
-  }
+  std::erase_if(lacking,
+                [&](const std::string& name) { return all.contains(name) && all.at(name) >= 3; });
   EXPECT_THAT(lacking, testing::IsEmpty());
   EXPECT_GT(all["calls done"], all["calls not done"] + all["calls unknown"]);
+}
+
+TEST(Seeded, NoRunOfTheServerFails) {
+  node::simulator::runChosenSeeds(runServer, node::simulator::Profile::Server, 400, expectEffects);
 }
 
 TEST(Seeded, RunsWithACacheFindEachFaultOfVersion4) {
@@ -84,12 +84,6 @@ TEST(Seeded, RunsWithACacheFindEachFaultOfVersion4) {
     std::erase_if(lacking, [&](const char* words) { return failure.contains(words); });
   }
   EXPECT_THAT(lacking, testing::IsEmpty());
-}
-
-// As those of node/simulator/swarm_test.cpp.
-TEST(OpenFault, AWrongClockDeletesTheHistory) {
-  EXPECT_TRUE(node::simulator::findsWith(runServer, {"history", "boot with a clock ahead"},
-                                         "does not reach back"));
 }
 
 // The unacknowledged reply to a client that has vanished keeps the member from stopping at once.

@@ -38,8 +38,8 @@ std::vector<Revocation> allRevocations() {
            may::useOldPassword,
            may::useNewPassword},
           {{"-append", "-get"}, {"+@string"}, may::append | may::get},
-          {{"-@scripting", "-@blocking"}, {"+eval", "+blpop"}, may::eval | may::pop},
-          {{"-subscribe", "-client|id", "-echo"},
+          {{"-@scripting", "-@blocking"}, {"+eval", "+@blocking"}, may::eval | may::pop},
+          {{"-subscribe", "-psubscribe", "-ssubscribe", "-client|id", "-echo"},
            {"+@pubsub", "+client", "+echo"},
            may::subscribe | may::askSession},
           {{"resetkeys", "~other:*"}, {"~team:*"}, may::useKeys},
@@ -87,10 +87,11 @@ class UserWorkload final : public Workload {
     judgeAttempts();
     // The members replay their logs when the user may do nothing.
     world_.insist({{"ACL", "SETUSER", "anna", "-@all"}});
-    const Words users = listAt(0, {"ACL", "LIST"});
+    const Words users = listAt({}, {"ACL", "LIST"});
     if (world_.hasFailed()) return;
     for (SimulatedServer& server : world_.servers) server.member.crash(Crash::Kill);
-    for (std::size_t server = 0; server < world_.servers.size(); ++server) {
+    for (const SimulatedServer* each : world_.staying()) {
+      const std::size_t server = each->index();
       judgeWritesAt(server);
       if (listAt(server, {"ACL", "LIST"}) != users)
         world_.timeline.fail(node::words("m", server + 1, " lists other users after a restart"));
@@ -144,7 +145,9 @@ class UserWorkload final : public Workload {
   void feed(Client& feeder) {
     const std::string value = world_.newValue();
     sentAt_[value] = world_.now();
-    feeder.call({{"PUBLISH", "team:news", value}, {"RPUSH", "team:list", value}},
+    feeder.call({{"PUBLISH", "team:news", value},
+                 {"SPUBLISH", "team:news", value},
+                 {"RPUSH", "team:list", value}},
                 [this, value](const Answer& answer) {
                   if (answer.call.isDone()) pushed_.insert(value);
                 });
@@ -251,26 +254,33 @@ class UserWorkload final : public Workload {
 
   void pop(Actor& actor) {
     if (actor.database != 0) return select(actor);
-    attempt(actor, "a pop", may::pop | may::useKeys, {"BLPOP", "team:list", "0.5"},
-            [this, &actor](const Answer& answer, bool) {
+    const Words command =
+        world_.anyOf({{"BLPOP", "team:list", "0.5"},
+                      {"BRPOP", "team:none", "team:list", "0.5"},
+                      {"BLMPOP", "0.5", "1", "team:list", "LEFT"},
+                      {"BRPOPLPUSH", "team:list", "team:moved", "0.5"},
+                      {"BLMOVE", "team:list", "team:moved", "LEFT", "LEFT", "0.5"}});
+    attempt(actor, "a pop", may::pop | may::useKeys, command,
+            [this, &actor](const Answer& answer, bool hasPassed) {
               if (answer.call.outcome == linear::Outcome::Unknown) ++unknownPops_;
-              if (answer.reply.elements.size() != 2) return;
-              popped_.insert(answer.reply.elements[1].text);
-              noteDelivery(actor, "an element", may::pop | may::useKeys,
-                           answer.reply.elements[1].text);
+              if (!hasPassed || answer.reply.kind == RespReply::Kind::Null) return;
+              popped_.insert(poppedIn(answer.reply));
+              noteDelivery(actor, "an element", may::pop | may::useKeys, poppedIn(answer.reply));
             });
   }
 
   // As at Redis, a subscription lasts as long as the right to its channel.
   void subscribe(Actor& actor) {
     if (actor.database != 0) return select(actor);
-    attempt(actor, "a subscription", may::subscribe | may::useChannel, {"SUBSCRIBE", "team:news"},
+    const Words command = world_.anyOf(
+        {{"SUBSCRIBE", "team:news"}, {"PSUBSCRIBE", "team:*"}, {"SSUBSCRIBE", "team:news"}});
+    attempt(actor, "a subscription", may::subscribe | may::useChannel, command,
             [this, &actor](const Answer&, bool hasPassed) {
               if (!hasPassed) return;
               if (world_.isOver()) return leave(actor);
               actor.client.onPush = [this, &actor](const RespReply& reply) {
-                if (actor.client.expect(reply.elements.size() == 3, reply))
-                  noteDelivery(actor, "a message", may::useChannel, reply.elements[2].text);
+                if (actor.client.expect(reply.elements.size() >= 3, reply))
+                  noteDelivery(actor, "a message", may::useChannel, reply.elements.back().text);
               };
             });
   }
@@ -315,7 +325,7 @@ class UserWorkload final : public Workload {
     world_.timeline.fail(*mistake);
   }
 
-  Words listAt(std::size_t server, const Words& command) {
+  Words listAt(std::optional<std::size_t> server, const Words& command) {
     const Answer answer = world_.insist({command}, server);
     Words texts;
     for (const RespReply& each : answer.reply.elements) texts.push_back(each.text);
@@ -336,7 +346,7 @@ class UserWorkload final : public Workload {
 
   // A denied pop takes no element.
   void judgeElements() {
-    for (const std::string& value : listAt(0, {"LRANGE", "team:list", "0", "-1"}))
+    for (const std::string& value : listAt({}, {"LRANGE", "team:list", "0", "-1"}))
       pushed_.erase(value);
     for (const std::string& value : popped_) pushed_.erase(value);
     if (pushed_.size() <= unknownPops_) return;

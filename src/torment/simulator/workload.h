@@ -34,6 +34,13 @@ std::unique_ptr<Workload> userWorkload(World& world);
 // A full cache in two databases, and locks in database 0. Its memory limit has no room for bulk.
 std::unique_ptr<Workload> cacheWorkload(World& world);
 
+// The element in the reply to any blocking pop or move. That of a pop begins with the key.
+inline std::string poppedIn(const RespReply& reply) {
+  const RespReply* found = reply.elements.size() < 2 ? &reply : &reply.elements[1];
+  while (!found->elements.empty()) found = &found->elements.front();
+  return found->text;
+}
+
 // For Client::departures. A client that leaves excuses something, so some draws have none. Others
 // have only half-closes, which lose no reply.
 inline std::vector<Departure> drawDepartures(World& world) {

@@ -6,19 +6,38 @@
 #include <string>
 #include <vector>
 
-#include "node/simulator/nemesis.h"
+#include "node/simulator/faults.h"
 #include "torment/simulator/client.h"
 #include "torment/simulator/process.h"
-#include "torment/simulator/rewind_judge.h"
 
 namespace raft::torment::simulator {
 
 using node::simulator::Crash;
 
 // A server outlives its processes.
-struct SimulatedServer {
+class SimulatedServer final : private node::simulator::Service {
+ public:
+  SimulatedServer(Cluster& cluster, SimulatedMember& its, serve::ServerSettings settings);
+  SimulatedServer(const SimulatedServer&) = delete;
+
+  // Its place in World::servers.
+  std::size_t index() const { return member.number() - 1; }
+
   SimulatedMember& member;
   std::unique_ptr<Process> process = {};  // null while it is down
+
+ private:
+  std::unique_ptr<machine::Machine> attach() override;
+  void onStarted() override { process->onStarted(); }
+  void beforeTurn() override { process->beforeTurn(); }
+  void afterTurn() override { process->afterTurn(); }
+  void onEvent(const node::Event& event) override { process->onEvent(event); }
+  void stop() override { process->stop(); }
+  void detach() override;
+  std::unique_ptr<machine::Machine> blankMachine() const override;
+
+  Cluster& cluster_;
+  serve::ServerSettings settings_;
 };
 
 class World {
@@ -35,6 +54,15 @@ class World {
   // Lets time pass until `whyNot` returns nothing, and fails the run with it if that takes long.
   void await(const std::function<std::string()>& whyNot);
 
+  // The servers that must serve after the faults. There is at least one.
+  std::vector<SimulatedServer*> staying();
+  // The store of the first of those. Null while it is down or loads.
+  const redis::Store* firstStore();
+
+  // One command of a family: the first, or any in a run with rare commands.
+  Words anyOf(const Commands& family) {
+    return swarm.has("rare commands") ? timeline.oneOf(family) : family.front();
+  }
   // Keeps each with a chance of a half, and at least one. So some runs have much of a rare thing.
   template <class T>
   std::vector<T> someOf(const std::vector<T>& all) {
@@ -54,19 +82,14 @@ class World {
   Cluster cluster;
   Timeline& timeline = cluster.timeline;
   node::simulator::Swarm swarm;
-  std::optional<node::simulator::Nemesis> nemesis = {};  // once the load has begun
   const serve::ServerSettings settings;
   const Socket::Path path;
-  RewindJudge rewinds{cluster, settings.history};
   std::deque<SimulatedServer> servers = {};
   std::deque<Client> clients = {};
   Time end = Time::max();  // of the faults and the load
-  bool restartsServers = true;
+  node::simulator::Faults faults{swarm};
 
  private:
-  void start(SimulatedServer& server);
-  void onDown(SimulatedServer& server);
-
   std::uint64_t values_ = 0;
 };
 

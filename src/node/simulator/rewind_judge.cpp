@@ -1,0 +1,138 @@
+#include "node/simulator/rewind_judge.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include "machine/replicated.h"
+#include "node/storage/restore_points.h"
+#include "wal/format.h"
+
+namespace raft::node::simulator {
+
+namespace {
+
+// rewind() takes no class that keeps its state.
+bool canRewind(const SimulatedMember& member) {
+  return member.isChecked && !member.keepsState && !member.mayDiffer;
+}
+
+}  // namespace
+
+void RewindJudge::beforeStart(SimulatedMember& member) {
+  noteFullDisk(member);
+  if (std::exchange(members_[member.number()].applied, 0) != Index{0} && canRewind(member))
+    check(member);
+}
+
+void RewindJudge::afterTurn(const SimulatedMember& member) {
+  noteFullDisk(member);
+  Progress& progress = members_[member.number()];
+  if (progress.applied >= progress.known || !canRewind(member) || member.folder.isPowerCut() ||
+      !member.runningNode()->hasMachine())
+    return;
+  const Index applied = member.status().lastApplied;
+  if (std::exchange(progress.applied, applied) == applied) return;
+  const std::uint64_t digest = member.digest();
+  if (digests_.emplace(applied, digest).first->second != digest)
+    timeline_.fail(words(member.name(), " has another state after entry ", applied));
+  if (member.serviceSettings.history != 0s && timeline_.oneIn(60)) check(member);
+}
+
+void RewindJudge::stepped(const SimulatedMember& member, const Effects& effects,
+                          const Server& server) {
+  if (!member.isChecked) return;
+  Progress& progress = members_[member.number()];
+  // A snapshot may stand for entries that the member has never had, or has failed to write.
+  const Index base = server.log.baseIndex();
+  if (effects.more->restore || (base > progress.stored && !member.folder.failedWrites().empty()))
+    progress.excused = std::max(progress.excused, base);
+  progress.known = std::max(progress.known, server.commitIndex);
+  progress.stored = std::max(progress.stored, std::min(server.commitIndex, server.durableIndex));
+  Index index = effects.apply.first;
+  for (const Entry& entry : effects.apply.entries)
+    noteCommit(std::exchange(index, index + 1), entry);
+}
+
+void RewindJudge::noteFullDisk(const SimulatedMember& member) {
+  if (member.folder.capacity() == UINT64_MAX) return;
+  Progress& progress = members_[member.number()];
+  progress.excused = std::max(progress.excused, progress.known);
+}
+
+void RewindJudge::noteCommit(Index index, const Entry& entry) {
+  if (times_.contains(index)) return;
+  const Duration time = timeOfEntry(entry);
+  if (time == 0s) return;
+  hasTimeFallen_ |= machine::holds<machine::SetTime>(entry.command.bytes()) ||
+                    (!times_.empty() && time < times_.rbegin()->second);
+  times_[index] = time;
+  lead_ = std::max(lead_, time - cluster_.checks.time.trueTime());
+}
+
+bool RewindJudge::mustHave(const SimulatedMember& member, Index index) {
+  const auto later = std::ranges::subrange(times_.find(index), times_.end()) | std::views::values;
+  const Duration age = cluster_.checks.time.trueTime() + lead_ - std::ranges::min(later);
+  return age + 100ms < member.serviceSettings.history && index > members_[member.number()].excused;
+}
+
+void RewindJudge::check(const SimulatedMember& member) {
+  const Index stored = members_[member.number()].stored;
+  if (stored == Index{0}) return;
+  const Index committed = std::max(stored, checkAt(member, {}, true));
+  const auto count = std::distance(times_.begin(), times_.upper_bound(committed));
+  if (count == 0) return;
+  const auto place = timeline_.random.below(static_cast<std::uint64_t>(count));
+  const auto& [index, time] = *std::next(times_.begin(), static_cast<std::int64_t>(place));
+  const bool mustReach = mustHave(member, index);
+  if (mustReach && index < member.status().snapshotIndex)
+    ++timeline_.counters["rewinds behind a snapshot"];
+  checkAt(member, {.index = index}, mustReach);
+  if (!hasTimeFallen_) checkAt(member, {.time = time}, mustReach);
+  if (mustReach) checkAt(member, {.index = committed}, true, index);  // the log replaces snapshots
+}
+
+void RewindJudge::checkIdle(const SimulatedMember& member) {
+  const Index stored = members_[member.number()].stored;
+  timeline_.run(1s);
+  if (checkAt(member, {}, true) < stored && !causes_.hasDamage(member))
+    timeline_.fail(words("a rewind of ", member.name(), " doubts the old commit ", stored));
+}
+
+// Returns the last entry that the rewind calls committed. Later snapshots than the given one rot.
+Index RewindJudge::checkAt(const SimulatedMember& member, const RewindTarget& target,
+                           bool mustReach, Index lastWholeSnapshot) {
+  const auto fail = [&](const auto&... why) {
+    timeline_.fail(words("a rewind of ", member.name(), " ", why...));
+  };
+  wal::MemoryFolder copy;
+  for (const auto& [name, bytes] : member.folder.files()) {
+    copy.put(name, bytes);
+    if (wal::numberInName(wal::snapshotPrefix, name) > lastWholeSnapshot.value)
+      copy.flipBit(name, timeline_.random.below(8 * bytes.size()));
+  }
+  const auto machine = member.blankMachine(UINT32_MAX);
+  const auto found = rewind(copy, *machine, target);
+  const bool isWhole = !causes_.hasDamage(member);
+  if (!found) {
+    if (mustReach && isWhole) fail("fails: ", found.error().message);
+    return 0;
+  }
+  const Index last = found->last;
+  if (last != target.index.value_or(last) || found->time > target.time)
+    fail("misses its target, at entry ", last);
+  const Progress& truth = members_[member.number()];
+  if (found->committed > truth.known) fail("calls entry ", found->committed, " committed");
+  if (found->logEnd < truth.stored && isWhole) fail("misses the committed entry ", truth.stored);
+  const Index committed = std::max(found->committed, truth.stored);
+  ++timeline_.counters[last > committed ? "rewinds with uncommitted entries" : "rewinds"];
+  if (last > committed) return found->committed;
+  if (digests_.contains(last) && digests_.at(last) != machine->digest())
+    fail("has a wrong state after entry ", last);
+  const auto next = times_.upper_bound(last);
+  if (!target.index && next != times_.end() && next->first <= committed &&
+      next->second <= target.time)
+    fail("stops early, at entry ", last);
+  return found->committed;
+}
+
+}  // namespace raft::node::simulator

@@ -1,0 +1,50 @@
+// Rewinds copies of the members' folders, before a start and now and then. Each must give the state
+// that the members had at that index or time, and must reach as far back as the history promises.
+#pragma once
+#include <cstdint>
+#include <map>
+
+#include "node/simulator/cause_judge.h"
+#include "node/storage/rewind.h"
+
+namespace raft::node::simulator {
+
+class RewindJudge final : public Judge {
+ public:
+  RewindJudge(Cluster& cluster, CauseJudge& causes) : cluster_(cluster), causes_(causes) {}
+
+  // After the faults: lets a second pass, in which the folder must learn of all commits so far.
+  void checkIdle(const SimulatedMember& member);
+
+  void beforeStart(SimulatedMember& member) override;
+  void afterTurn(const SimulatedMember& member) override;
+  void stepped(const SimulatedMember& member, const Effects& effects,
+               const Server& server) override;
+
+ private:
+  // The highest of all of a member's steps, which the judges of Raft have checked.
+  struct Progress {
+    Index known = 0;    // as committed
+    Index stored = 0;   // known, and durable at that member
+    Index applied = 0;  // by its present process
+    Index excused = 0;  // the history up to there may be gone
+  };
+
+  void noteFullDisk(const SimulatedMember& member);
+  void noteCommit(Index index, const Entry& entry);
+  void check(const SimulatedMember& member);
+  Index checkAt(const SimulatedMember& member, const RewindTarget& target, bool mustReach,
+                Index lastWholeSnapshot = UINT64_MAX);
+  bool mustHave(const SimulatedMember& member, Index index);
+
+  Cluster& cluster_;
+  CauseJudge& causes_;
+  Timeline& timeline_ = cluster_.timeline;
+  std::map<Index, std::uint64_t> digests_ = {};
+  std::map<Index, Duration> times_ = {};  // of the committed entries that have one
+  Duration lead_ = {};                    // no entry's time was further ahead of the true time
+  bool hasTimeFallen_ = false;
+  std::map<std::uint32_t, Progress> members_ = {};
+};
+
+}  // namespace raft::node::simulator

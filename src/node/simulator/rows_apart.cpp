@@ -1,0 +1,62 @@
+// The settings and faults that no run brings together, each with its reason.
+#include "node/simulator/swarm.h"
+
+namespace raft::node::simulator {
+
+namespace {
+
+// The rows from `first` to `last`, in the order of their list.
+struct RowRange {
+  std::string_view first;
+  std::string_view last = first;
+
+  bool contains(const Row& row) const {
+    const Row* begin = Rows::find(first);
+    const Row* end = Rows::find(last);
+    RAFT_ASSERT(begin != nullptr && end != nullptr, "the list has the rows");
+    return begin <= &row && &row <= end;
+  }
+};
+
+struct Apart {
+  RowRange settings;
+  RowRange faults;
+  std::string_view why;
+};
+
+constexpr RowRange ofServer{"few clients", "user workload"};
+constexpr RowRange ofNames{"new IP addresses", "outage without names"};
+constexpr std::string_view needsDefaults = "the deadlines of the slow run need the defaults";
+
+constexpr auto pairsApart = std::to_array<Apart>({
+    {ofServer,
+     {"kill in a store", "rollback"},
+     "the server's store is in memory, knows one set of versions, and has no hook for a fault"},
+    {ofServer,
+     {"wipe in a bootstrap", "rollback in a bootstrap"},
+     "the workloads begin after the bootstrap"},
+    {ofServer,
+     {"broken fetch", "outage without names"},
+     "these send the commands of the simulator's class, and judge their progress"},
+    {ofServer,
+     {"clone", "lost site"},
+     "copies of a directory fork the history, and each workload's judge needs a single one"},
+    {{"small budgets"}, ofNames, needsDefaults},
+    {{"unequal timeouts"}, ofNames, needsDefaults},
+    {{"unequal workers"}, ofNames, needsDefaults},
+    {{"founders with data"},
+     {"stop", "lost site"},
+     "any directory of the operator may found a cluster, so all get the data: seeded stores"},
+    {{"plain class"}, {"corrupted state"}, "only a digest can show it"},
+});
+
+}  // namespace
+
+std::string_view Rows::whyApart(const Row& setting, const Row& fault) {
+  for (const Apart& each : pairsApart) {
+    if (each.settings.contains(setting) && each.faults.contains(fault)) return each.why;
+  }
+  return {};
+}
+
+}  // namespace raft::node::simulator
