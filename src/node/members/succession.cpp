@@ -14,8 +14,6 @@ namespace raft::node {
 
 namespace {
 
-// It holds Predecessors (raft/wire.h), and their checksum.
-constexpr const char* predecessorsFileName = "predecessors";
 // An empty file. The id of a cluster follows.
 constexpr std::string_view copyPrefix = "copied-to-";
 

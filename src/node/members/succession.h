@@ -15,6 +15,9 @@
 
 namespace raft::node {
 
+// It holds Predecessors (raft/wire.h), and their checksum.
+constexpr const char* predecessorsFileName = "predecessors";
+
 // Those that `cluster` retires. None if the file is missing or damaged: the peers send them again.
 Predecessors readPredecessors(wal::Folder& folder, std::uint64_t cluster);
 // Replaces the file durably and atomically. It removes the file if there are none.

@@ -58,6 +58,8 @@ bool CauseJudge::hasCause(const SimulatedMember& member, Error::Code code) {
   const wal::MemoryFolder& folder = member.folder;
   const bool hasBadFile = given.damage || !folder.failedReads().empty();
   const bool hasBadWrite = isRecent(given.fullDisk) || !folder.failedWrites().empty();
+  // What the careless operator does lasts until its repair.
+  const bool isDisturbed = !member.isChecked || !isCalmSince(timeline_.now());
   switch (code) {
     case WrongClock: return isRecent(latest(&Given::wrongClock));
     case TimeAhead: return latest(&Given::wrongClock).has_value();
@@ -79,14 +81,14 @@ bool CauseJudge::hasCause(const SimulatedMember& member, Error::Code code) {
     case Duplicate:
     case Replaced:
     case Stale:
-    case MixedHistories: return hasMixUp_;
+    case MixedHistories: return hasMixUp_ && isDisturbed;
     case BootstrapWaits:
       if (hasRarePings(cluster_, member)) return true;
       [[fallthrough]];
     case CommitStalled:
     case FetchFails:
     case NoLeader:
-    case Timeout: return hasMixUp_ || !isCalmSince(timeline_.now());
+    case Timeout: return isDisturbed;
     case Stopped:                           // the stop needs a cause of its own (excuses.h)
     case CertificateExpiring: return true;  // only the host raises it
     default: return false;

@@ -13,7 +13,10 @@ class CauseJudge final : public Judge {
   explicit CauseJudge(Cluster& cluster) : cluster_(cluster) {}
 
   // The operator has copied, emptied or moved a directory, or has given a wrong list.
-  void onMixUp() { hasMixUp_ = true; }
+  void onMixUp() {
+    hasMixUp_ = true;
+    timeline_.disturb();
+  }
   // The operator or a fault has deleted or changed a file of that member.
   void onDamage(const SimulatedMember& member) { given_[member.number()].damage = true; }
   // Whether all members run, and have had the time to get over the last fault before `time`.

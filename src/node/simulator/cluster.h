@@ -50,6 +50,7 @@ class Cluster {
     copy.hasDigest = original.hasDigest;
     copy.keepsState = original.keepsState;
     copy.store = original.store;
+    copy.store.failsNextSync = false;
     copy.isChecked = false;
     copy.mayStop = copy.mayDiffer = true;
     timeline.note(copy.name() + " is a copy of " + original.name());

@@ -25,8 +25,9 @@ void Faults::injectUntil(Time end, const Actions& more) {
   if (isOver()) return;
   // The worst moment for a return to an older program.
   cluster_.checks.onRaise = [this] {
-    if (timeline_.oneIn(2)) timeline_.after(timeline_.upTo(1ms), [this] { rollBackOne(); });
-    if (hasStoresOnDisk_ && timeline_.now() + 1s < end_)
+    if (swarm_.has("rollback")) timeline_.after(timeline_.upTo(1ms), [this] { rollBackOne(); });
+    if (swarm_.has("stores on disk") && swarm_.has("several crashes") &&
+        timeline_.now() + 1s < end_)
       timeline_.after(timeline_.upTo(1s), [this] { crashSeveral(); });
   };
   if (swarm_.has("wipe in a bootstrap"))
@@ -42,7 +43,7 @@ bool Faults::mustBeMember(const SimulatedMember& member) {
 void Faults::endFaults() {
   timeline_.note("the faults end");
   for (SimulatedMember& member : cluster_.members) endFaultsOf(member);
-  if (swarm_.has("flipped bit") && !swarm_.has("no fault") && timeline_.oneIn(2))
+  if (swarm_.has("flipped bit") && !swarm_.has("no random fault") && timeline_.oneIn(2))
     flipStoredBit();  // for a scrub to find
 }
 

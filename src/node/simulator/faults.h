@@ -104,7 +104,6 @@ class Faults : private Nemesis {
 
   MachineVersion newestVersion_;
   bool hasDigest_ = !swarm_.has("plain class");
-  bool hasStoresOnDisk_ = swarm_.has("stores on disk");
   bool hasCorrupted_ = false;
   bool hasLosses_ = false;
   std::set<std::string> spares_ = {};  // their addresses

@@ -26,6 +26,7 @@ void Nemesis::failStoreSync() {
   SimulatedMember& member = victim();
   if (!member.keepsState || !member.store.syncs) return;
   member.store.failsNextSync = true;
+  swarm_.countIfRises([&member] { return member.store.hasFailedSync ? 1U : 0U; });
   timeline_.after(drawDuration(member.name() + "'s store may fail a sync"),
                   [&member] { member.store.failsNextSync = false; });
 }
@@ -40,6 +41,9 @@ void Nemesis::fillDisk() {
 
 void Nemesis::endDiskFaultLater(SimulatedMember& member, const std::string& what) {
   const Time until = timeline_.now() + drawDuration(member.name() + what);
+  swarm_.countIfRises([&folder = member.folder] {
+    return folder.failedReads().size() + folder.failedWrites().size();
+  });
   timeline_.at(until, [&member] {
     member.folder.cancelFailures();
     member.folder.keepFile({});
@@ -106,8 +110,9 @@ void Nemesis::flipBitIn(SimulatedMember& member, std::string_view prefix) {
 
 // A start reads the most, and no memory can replace what it finds damaged.
 void Nemesis::harmStart(SimulatedMember& member) {
+  member.folder.failNextLookup(UINT64_MAX);  // in a start, that is a row of its own
   if (isOver() || !timeline_.oneIn(5)) return;
-  if (swarm_.has("failed open or listing") && timeline_.oneIn(2)) return failLookupAt(member);
+  if (timeline_.oneIn(2) && swarm_.strikes("failed open in a start")) return failLookupAt(member);
   if (swarm_.has("failed read") && timeline_.oneIn(2)) return failReadAt(member);
   if (swarm_.has("flipped bit")) flipBitIn(member, timeline_.oneOf(storedKinds));
 }

@@ -82,7 +82,7 @@ void Faults::breakFetchHalfway(SimulatedMember& member) {
   leader->jobTime = jobTime;
   if (timeline_.now() >= until) return;
   timeline_.note("the fetch of " + member.name() + " breaks halfway");
-  swarm_.strikes("broken fetch");
+  swarm_.count("broken fetch");
   switch (timeline_.random.below(5)) {
     case 0: leader->folder.failNextRead(); break;
     case 1: flipBitIn(*leader, wal::snapshotPrefix); break;

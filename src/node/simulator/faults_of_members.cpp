@@ -43,7 +43,7 @@ void Faults::addLearner() {
   SimulatedMember* leader = cluster_.leader();
   if (cluster_.members.size() != 3 && cluster_.members.size() != 5) return;
   if (leader == nullptr || !mayLoseMembers(3)) return retry(&Faults::addLearner);
-  swarm_.strikes("long learner");
+  swarm_.count("long learner");
   const SimulatedMember& absent = cluster_.members[leader->number() % cluster_.members.size()];
   const std::vector<std::string> others = cluster_.addresses();
   SimulatedMember& learner = cluster_.newMember();
@@ -70,7 +70,7 @@ void Faults::wipeDisk() {
   hasLosses_ = true;
   SimulatedMember& old = victim();
   timeline_.note(old.name() + " loses its disk");
-  swarm_.strikes("lost disk");
+  swarm_.count("lost disk");
   if (!old.settings.bootstrap.empty()) return restartEmpty(old);
   const ServerId id = old.status().id;
   lose(old);
@@ -109,7 +109,7 @@ void Faults::wipeDuringBootstrap() {
     return;
   hasLosses_ = true;
   timeline_.note(old.name() + " loses its disk");
-  swarm_.strikes("wipe in a bootstrap");
+  swarm_.count("wipe in a bootstrap");
   restartEmpty(old);
   timeline_.at(end_ + 5s, [this] { emptyStrandedFounders(); });
 }
@@ -153,7 +153,7 @@ void Faults::restartEmpty(SimulatedMember& old) {
 void Faults::addVanishingSpares() {
   if (!mayLoseMembers(2)) return retry(&Faults::addVanishingSpares);
   hasLosses_ = true;
-  swarm_.strikes("vanishing spares");
+  swarm_.count("vanishing spares");
   addVanishingSpare(3);
   timeline_.at(end_, [this] {
     keepRemoving([this](const MemberStatus& each) { return spares_.contains(each.address); });

@@ -32,7 +32,7 @@ void Faults::crashAfterSetTime() {
   for (SimulatedMember& member : cluster_.members) member.wallOffset = isLate || isAhead ? 0h : 1h;
   if (isLate) return;
   if (!isAhead) return timeline_.after(100ms, [this] { crashAfterSetTime(); });
-  swarm_.strikes("crash after setTime");
+  swarm_.count("crash after setTime");
   timeline_.after(400ms, [this] {
     if (SimulatedMember* asked = awakeMember()) asked->setTime(2s);
   });

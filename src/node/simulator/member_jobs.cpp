@@ -40,6 +40,7 @@ void SimulatedMember::work(Worker worker) {
   if (contents.commands != commands && process_->node->hasMachine())
     timeline_.fail(name() + " lets others read a machine that a worker loads");
   if (folder.isPowerCut()) {
+    ++timeline_.counters["crashes in a job"];
     ++timeline_.counters[crashesOnWorker[std::to_underlying(worker)]];
     return;
   }

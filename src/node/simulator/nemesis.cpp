@@ -10,7 +10,7 @@ Nemesis::Nemesis(Swarm& swarm, std::function<void(SimulatedMember&)> burst)
     : swarm_(swarm), burst_(std::move(burst)) {}
 
 void Nemesis::begin(Time end, Duration maxGap, const Actions& more) {
-  if (swarm_.strikes("no fault")) return;
+  if (swarm_.strikes("no random fault")) return;
   end_ = end;
   faults_.clear();
   for (const Actions& some : {swarm_.actionsOf(*this), more}) {
@@ -34,6 +34,10 @@ void Nemesis::next(Duration maxGap) {
 
 // Crashes.
 
+void Nemesis::countIfRises(std::string_view counter) {
+  swarm_.countIfRises([this, counter] { return timeline_.counters[counter]; });
+}
+
 void Nemesis::crashOne() { victim().crash(anyCrash()); }
 
 void Nemesis::crashSeveral() {
@@ -44,6 +48,7 @@ void Nemesis::crashSeveral() {
 }
 
 void Nemesis::crashInJob() {
+  countIfRises("crashes in a job");
   constexpr std::array workers{Worker::Log, Worker::Machine, Worker::Transfer};
   const Worker worker = timeline_.oneOf(workers);
   SimulatedMember& member =
@@ -66,6 +71,7 @@ void Nemesis::leaveBehind(SimulatedMember& member) {
 
 // All lose power at about the same write.
 void Nemesis::crashAllInJobs() {
+  countIfRises("crashes in a job");
   timeline_.note("all will lose power in a job");
   for (SimulatedMember& member : cluster_.members) {
     member.crashAfter(1 + timeline_.random.below(4), Crash::PowerCut, Worker::Log);
@@ -74,6 +80,7 @@ void Nemesis::crashAllInJobs() {
 
 // The first operation of most jobs is a write, and the second its sync.
 void Nemesis::tearWrite() {
+  countIfRises("crashes in a job");
   for (SimulatedMember& member : cluster_.members) {
     if (timeline_.oneIn(3)) continue;
     timeline_.note(member.name() + " will lose power in a write");
@@ -84,6 +91,7 @@ void Nemesis::tearWrite() {
 
 // The second process reads what the first has not synced.
 void Nemesis::crashTwice() {
+  countIfRises("crashes in a job");
   SimulatedMember& member = victim();
   timeline_.note(member.name() + " will be killed in a job, and later lose power");
   member.crashAfter(1 + timeline_.random.below(3), Crash::Kill, Worker::Log);
@@ -105,6 +113,7 @@ void Nemesis::killIn(StoreCall call) {
   timeline_.note(member.name() + " will be killed in a call of its store");
   if (call == StoreCall::Load) leaveBehind(member);
   member.killIn(call);
+  countIfRises("kills in a store");
 }
 
 // Time and the network.
@@ -202,7 +211,7 @@ void Nemesis::garbleBytes() {
   SimulatedMember& member = victim();
   member.onReceive = [this, &member, isDone = false](LinkId, std::string& bytes) mutable {
     if (std::exchange(isDone, true) || isOver()) return;
-    swarm_.strikes("garbled bytes");
+    swarm_.count("garbled bytes");
     timeline_.note("a bit flips on the way to " + member.name());
     timeline_.oneOf(bytes) ^= 1;
   };

@@ -31,6 +31,7 @@ class Nemesis {
  protected:
   friend struct Rows;
 
+  void countIfRises(std::string_view counter);
   void crashOne();
   void crashSeveral();
   void crashInJob();

@@ -78,6 +78,10 @@ void Operator::takeRandomStep() {
 // The next steps meet what these leave behind, such as a torn log.
 void Operator::sufferFaults() {
   if (swarm_.actionsOf(nemesis_).empty()) return;
+  for (SimulatedMember& member : cluster_.members) {
+    if (member.isUp()) continue;  // no start has synced a copy there, so the kernel must have
+    for (const auto& [name, bytes] : member.folder.files()) member.folder.put(name, bytes);
+  }
   nemesis_.begin(timeline_.now() + 1s, 1s);
   wait(1s);
 }
@@ -110,7 +114,7 @@ Volume& Operator::newVolume(Side side, const std::string& address) {
   member.isChecked = false;
   member.mayStop = true;
   // Directories change members, so all run one program.
-  member.keepsState = cluster_.members.front().keepsState;
+  member.keepsState = swarm_.has("stores on disk");
   return volumes_.emplace_back(Volume{member, {side}});
 }
 

@@ -19,13 +19,13 @@ bool canRewind(const SimulatedMember& member) {
 }  // namespace
 
 void RewindJudge::beforeStart(SimulatedMember& member) {
-  noteFullDisk(member);
+  noteDiskFault(member);
   if (std::exchange(members_[member.number()].applied, 0) != Index{0} && canRewind(member))
     check(member);
 }
 
 void RewindJudge::afterTurn(const SimulatedMember& member) {
-  noteFullDisk(member);
+  noteDiskFault(member);
   Progress& progress = members_[member.number()];
   if (progress.applied >= progress.known || !canRewind(member) || member.folder.isPowerCut() ||
       !member.runningNode()->hasMachine())
@@ -53,10 +53,16 @@ void RewindJudge::stepped(const SimulatedMember& member, const Effects& effects,
     noteCommit(std::exchange(index, index + 1), entry);
 }
 
-void RewindJudge::noteFullDisk(const SimulatedMember& member) {
-  if (member.folder.capacity() == UINT64_MAX) return;
+bool RewindJudge::hasFlippedBit(const SimulatedMember& member) {
+  return causes_.hasDamage(member) && !member.folder.flippedFiles().empty();
+}
+
+void RewindJudge::noteDiskFault(const SimulatedMember& member) {
   Progress& progress = members_[member.number()];
-  progress.excused = std::max(progress.excused, progress.known);
+  if (member.folder.capacity() != UINT64_MAX || hasFlippedBit(member))
+    progress.diskFaultUntil = timeline_.now() + fileCheckInterval;
+  if (timeline_.now() < progress.diskFaultUntil)
+    progress.excused = std::max(progress.excused, progress.known);
 }
 
 void RewindJudge::noteCommit(Index index, const Entry& entry) {
@@ -94,7 +100,7 @@ void RewindJudge::check(const SimulatedMember& member) {
 void RewindJudge::checkIdle(const SimulatedMember& member) {
   const Index stored = members_[member.number()].stored;
   timeline_.run(1s);
-  if (checkAt(member, {}, true) < stored && !causes_.hasDamage(member))
+  if (checkAt(member, {}, true) < stored && !hasFlippedBit(member))
     timeline_.fail(words("a rewind of ", member.name(), " doubts the old commit ", stored));
 }
 
@@ -112,7 +118,7 @@ Index RewindJudge::checkAt(const SimulatedMember& member, const RewindTarget& ta
   }
   const auto machine = member.blankMachine(UINT32_MAX);
   const auto found = rewind(copy, *machine, target);
-  const bool isWhole = !causes_.hasDamage(member);
+  const bool isWhole = !hasFlippedBit(member);
   if (!found) {
     if (mustReach && isWhole) fail("fails: ", found.error().message);
     return 0;

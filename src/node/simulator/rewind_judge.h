@@ -24,13 +24,15 @@ class RewindJudge final : public Judge {
  private:
   // The highest of all of a member's steps, which the judges of Raft have checked.
   struct Progress {
-    Index known = 0;    // as committed
-    Index stored = 0;   // known, and durable at that member
-    Index applied = 0;  // by its present process
-    Index excused = 0;  // the history up to there may be gone
+    Index known = 0;           // as committed
+    Index stored = 0;          // known, and durable at that member
+    Index applied = 0;         // by its present process
+    Index excused = 0;         // the history up to there may be gone
+    Time diskFaultUntil = {};  // with the time to notice its end
   };
 
-  void noteFullDisk(const SimulatedMember& member);
+  bool hasFlippedBit(const SimulatedMember& member);
+  void noteDiskFault(const SimulatedMember& member);
   void noteCommit(Index index, const Entry& entry);
   void check(const SimulatedMember& member);
   Index checkAt(const SimulatedMember& member, const RewindTarget& target, bool mustReach,

@@ -144,8 +144,10 @@ inline void seededStores(Cluster& cluster, SimulatedMember& member, Random) {
 // Without `cluster` and hasData(), nothing brings that data to a later member, so each needs it.
 inline void foundersWithData(Cluster& cluster, SimulatedMember& member, Random random) {
   const SimulatedMember& first = cluster.members.front();
-  if (!first.settings.bootstrap.empty() || !first.store.tellsOfData)
+  if (!first.settings.bootstrap.empty() || !first.store.tellsOfData) {
+    cluster.timeline.counters.erase("founders with data");
     return seededStores(cluster, member, random);
+  }
   if (!member.settings.cluster.empty()) giveData(cluster, member);
 }
 

@@ -64,7 +64,7 @@ const Row Rows::faults_[] = {
   //                          Faults    Slow    Leases
   //                              Operator  Stores    Server
   // Processes.
-  {"no fault",                 {  3,   0,   0,  25,  50,   8}},
+  {"no random fault",          {  3,   0,   0,  25,  50,   8}},
   {"long fault",               { 10,   0,   0,   0,   0,  25}},
   {"crash",                    { 50,  10, 100,  15,   0,  70}, &Nemesis::crashOne},
   {"several crashes",          { 50,  10,   0,  15,   0,  40}, &Nemesis::crashSeveral},
@@ -94,6 +94,7 @@ const Row Rows::faults_[] = {
   // Disks.
   {"failed write or sync",     { 50,   0,   0,  15,   0,  20}, &Nemesis::failDisk},
   {"failed read",              { 50,   0,   0,  15,   0,  15}, &Nemesis::failRead},
+  {"failed open or listing",   { 40,   0,   0,  25,   0,  20}, &Nemesis::failLookup},
   {"failed change of a name",  { 30,   0,   0,  15,   0,  15}, &Nemesis::failNameChange},
   {"snapshot that stays",      { 50,  15,   0,  15,   0,  15}, &Nemesis::failRemoval},
   {"full disk",                { 50,   0,   0,  15,   0,  15}, &Nemesis::fillDisk},
@@ -118,12 +119,12 @@ const Row Rows::faults_[] = {
   {"removal",                  { 50,   0,   0,   0,   0,  30}, &Faults::removeMember},
   {"vanishing spares",         { 50,   0,   0,   0,   0,  15}, &Faults::addVanishingSpares},
   // These need the simulator's state machines.
+  {"early expiry",             { 50,   0,   0,   0,   0,   0}, &Faults::expireCalls},
   {"kill in a store",          { 60,  40,   0,  40,   0,   0}, &Nemesis::killInStore, onDisk},
   {"failed sync of a store",   { 50,   0,   0,  80,   0,   0}, &Nemesis::failStoreSync, onDisk},
   {"foreign store",            {  0,   0,   0,  80,   0,   0}},
   {"long apply",               { 50,   0,   0,   0,   0,   0}, &Faults::applyLong},
   {"corrupted state",          { 50,   0,   0,   0,   0,   0}, &Faults::corruptOne},
-  {"early expiry",             { 50,   0,   0,   0,   0,   0}, &Faults::expireCalls},
   {"upgrade",                  { 50,   0,   0,   0,   0,   0}, &Faults::upgradeOne, "versions"},
   {"upgrade of all",           { 50,   0,   0,   0,   0,   0}, &Faults::upgradeAll, "versions"},
   {"rollback",                 { 50,   0,   0,   0,   0,   0}, &Faults::rollBackOne, "versions"},
@@ -162,7 +163,7 @@ const Row Rows::faults_[] = {
   // The node fails these: the tests OpenFault.* show how.
   {"kill in a sync",           {  0,   0,   0,   0,   0,   0}, &Nemesis::killInSync},
   {"drill",                    {  0,   0,   0,   0,   0,   0}, &Operator::drill},
-  {"failed open or listing",   {  0,   0,   0,   0,   0,   0}, &Nemesis::failLookup},
+  {"failed open in a start",   {  0,   0,   0,   0,   0,   0}},
 };
 // clang-format on
 

@@ -26,21 +26,23 @@ struct Apart {
 
 constexpr RowRange ofServer{"few clients", "user workload"};
 constexpr RowRange ofNames{"new IP addresses", "outage without names"};
+constexpr RowRange ofBootstrap{"wipe in a bootstrap", "rollback in a bootstrap"};
+constexpr std::string_view needsOwnClass = "the fault sends commands of the simulator's class";
 constexpr std::string_view needsDefaults = "the deadlines of the slow run need the defaults";
 
 constexpr auto pairsApart = std::to_array<Apart>({
+    {ofServer, {"early expiry"}, needsOwnClass},
+    {ofServer, {"kill in a store", "foreign store"}, "the server's store is in memory"},
+    {ofServer, {"long apply", "corrupted state"}, "the server's store has no hook for these"},
+    {ofServer, {"upgrade", "rollback"}, "one program has only one release of the server's store"},
+    {ofServer, ofBootstrap, "the workloads begin after the bootstrap"},
+    {ofServer, {"broken fetch", "outage without names"}, needsOwnClass},
+    {ofServer, {"clone", "stale copy"}, "Cluster::copyOf() gives a copy no service"},
     {ofServer,
-     {"kill in a store", "rollback"},
-     "the server's store is in memory, knows one set of versions, and has no hook for a fault"},
-    {ofServer,
-     {"wipe in a bootstrap", "rollback in a bootstrap"},
-     "the workloads begin after the bootstrap"},
-    {ofServer,
-     {"broken fetch", "outage without names"},
-     "these send the commands of the simulator's class, and judge their progress"},
-    {ofServer,
-     {"clone", "lost site"},
-     "copies of a directory fork the history, and each workload's judge needs a single one"},
+     {"stop", "lost site"},
+     "the careless operator forks and drops histories, and the workloads' judges need a single "
+     "one"},
+    {{"founders with data"}, ofBootstrap, "only `cluster` passes the founders' data on"},
     {{"small budgets"}, ofNames, needsDefaults},
     {{"unequal timeouts"}, ofNames, needsDefaults},
     {{"unequal workers"}, ofNames, needsDefaults},

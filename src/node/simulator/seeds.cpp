@@ -32,7 +32,10 @@ void onFatalSignals(void (*handler)(int)) {
 // Each failure prints the command that repeats it, also an exception or an assertion.
 Outcome expectSuccess(Runner run, std::uint64_t seed, bool tellsStory) {
   static std::string howToRepeat;
-  howToRepeat = words("Repeat it with: RAFTLAB_SEED=", seed, " ", program_invocation_name,
+  std::string rows;
+  for (const std::string& row : Rows::forced) rows += (rows.empty() ? "" : ",") + row;
+  if (!rows.empty()) rows = "RAFTLAB_ROWS='" + rows + "' ";
+  howToRepeat = words("Repeat it with: ", rows, "RAFTLAB_SEED=", seed, " ", program_invocation_name,
                       " --gtest_filter=Seeded.",
                       testing::UnitTest::GetInstance()->current_test_info()->name(), "\n");
   onFatalSignals([](int signal) {

@@ -64,8 +64,23 @@ bool Swarm::has(std::string_view name) const {
 }
 
 bool Swarm::strikes(std::string_view name) const {
-  if (has(name)) ++cluster.timeline.counters[Rows::find(name)->name];
+  if (has(name)) count(name);
   return has(name);
+}
+
+void Swarm::perform(const Row& row, const std::function<void()>& action) {
+  const std::size_t before = cluster.timeline.story().size();
+  tally_ = nullptr;
+  action();
+  if (tally_) return awaitRise(row, std::exchange(tally_, nullptr), cluster.timeline.now() + 3s);
+  if (cluster.timeline.story().size() != before) count(row.name);
+}
+
+void Swarm::awaitRise(const Row& row, const std::function<std::uint64_t()>& tally, Time until) {
+  cluster.timeline.after(50ms, [this, &row, tally, until, before = tally()] {
+    if (tally() > before) return count(row.name);
+    if (cluster.timeline.now() < until) awaitRise(row, tally, until);
+  });
 }
 
 void Swarm::equip(SimulatedMember& member) {

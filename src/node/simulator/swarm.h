@@ -74,18 +74,19 @@ class Swarm {
   bool has(std::string_view name) const;
   // The same, for a fault that then begins.
   bool strikes(std::string_view name) const;
+  void count(std::string_view name) const { ++cluster.timeline.counters[Rows::find(name)->name]; }
+  // For an action that only plans its fault: it counts if `tally` rises within a few seconds.
+  void countIfRises(std::function<std::uint64_t()> tally) { tally_ = std::move(tally); }
   // The drawn rows that are functions of `actor`. One that finds nothing to do adds nothing to the
   // story, and does not count.
   template <class... Arguments, class Actor>
-  std::vector<std::function<void(Arguments...)>> actionsOf(Actor& actor) const {
+  std::vector<std::function<void(Arguments...)>> actionsOf(Actor& actor) {
     std::vector<std::function<void(Arguments...)>> actions;
     for (const Row* row : drawn_) {
       const auto* act = std::get_if<void (Actor::*)(Arguments...)>(&row->effect);
       if (act == nullptr) continue;
       actions.emplace_back([this, &actor, row, act](Arguments... arguments) {
-        const std::size_t before = cluster.timeline.story().size();
-        std::invoke(*act, actor, arguments...);
-        if (cluster.timeline.story().size() != before) ++cluster.timeline.counters[row->name];
+        perform(*row, [&] { std::invoke(*act, actor, arguments...); });
       });
     }
     return actions;
@@ -101,8 +102,11 @@ class Swarm {
 
  private:
   void equip(SimulatedMember& member);
+  void perform(const Row& row, const std::function<void()>& action);
+  void awaitRise(const Row& row, const std::function<std::uint64_t()>& tally, Time until);
 
   std::uint64_t seed_;
+  std::function<std::uint64_t()> tally_ = {};
   std::vector<const Row*> drawn_ = {};
   PromiseChecks promises_{cluster.timeline, causes};
   GrantJudge grants_{cluster};

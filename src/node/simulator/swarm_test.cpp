@@ -98,7 +98,7 @@ TEST(OpenFault, ADrillRetiresProduction) {
 }
 
 TEST(OpenFault, AMarkerThatCannotBeOpenedCountsAsAbsent) {
-  EXPECT_TRUE(findsWith(runWithStores, {"seeded stores", "bootstrap", "failed open or listing"},
+  EXPECT_TRUE(findsWith(runWithStores, {"seeded stores", "bootstrap", "failed open in a start"},
                         "ignores an error: Cannot use m2/store-seeded"));
 }
 
