@@ -46,6 +46,11 @@ ROOMS: dict[str, tuple[str, ...]] = {
     "scenario/answers": ("scenario/language", "scenario/store"),
     "scenario/run": ("scenario/answers", "scenario/language", "scenario/store"),
 }
+# Each room of the node may use those before it.
+NODE_ROOMS = ("node", "node/directory", "node/wire", "node/members", "node/links", "node/state",
+              "node/storage", "node/identity", "node/elections", "node/calls", "node/running",
+              "node/offline")
+ROOMS.update({room: NODE_ROOMS[:place] for place, room in enumerate(NODE_ROOMS)})
 # These have the standard library and their LIBRARIES, and nothing that differs from run to run.
 LOWER = ("raft", "kv", "text", "linear", "trace", "explain", "spec", "sim", "check", "machine",
          "wal", "node", "redis")

@@ -8,8 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "node/storage/retiring_recovery.h"
-#include "node/storage/rollback.h"
+#include "node/offline/retiring_recovery.h"
+#include "node/offline/rollback.h"
 #include "node/words.h"
 #include "raft/random.h"
 #include "runtime/backup_path.h"

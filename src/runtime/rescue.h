@@ -1,12 +1,12 @@
-// Restores and recoveries (node/storage/rescue.h) in real folders, for Replica<M> and the server.
+// Restores and recoveries (node/offline/rescue.h) in real folders, for Replica<M> and the server.
 #pragma once
 #include <cstdint>
 #include <memory>
 #include <string>
 
 #include "machine/machine.h"
+#include "node/offline/rescue.h"
 #include "node/result.h"
-#include "node/storage/rescue.h"
 #include "runtime/options.h"
 #include "runtime/posix_folder.h"
 #include "wal/backup_file.h"

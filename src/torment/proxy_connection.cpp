@@ -6,8 +6,8 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
-#include "node/links/frame.h"
-#include "node/links/protocol.h"
+#include "node/wire/frame.h"
+#include "node/wire/protocol.h"
 #include "raft/wire.h"
 
 namespace raft::torment {

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "node/links/frame.h"
-#include "node/links/protocol.h"
+#include "node/wire/frame.h"
+#include "node/wire/protocol.h"
 #include "raft/wire.h"
 #include "runtime/loopback_test_support.h"
 #include "serve/cluster/ports.h"

@@ -17,7 +17,7 @@ namespace raft::wal {
 constexpr const char* memberFileName = "member";
 constexpr const char* reserveFileName = "reserve";          // nobody reads its bytes
 constexpr const char* unconfirmedFileName = "unconfirmed";  // empty; see node/state/provenance.h
-constexpr const char* movedFileName = "moved";              // empty; see node/members/identity.h
+constexpr const char* movedFileName = "moved";              // empty; see node/identity/identity.h
 constexpr const char* addressesFileName = "addresses";      // see node/links/last_addresses.h
 constexpr const char* lockFileName = "lock";                // empty; see runtime/posix_folder.h
 constexpr std::string_view segmentPrefix = "log-";

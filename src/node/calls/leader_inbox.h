@@ -12,8 +12,8 @@
 
 #include "machine/entry.h"
 #include "node/calls/clock.h"
+#include "node/elections/health.h"
 #include "node/links/links.h"
-#include "node/members/health.h"
 
 namespace raft::node {
 

@@ -2,11 +2,11 @@
 #pragma once
 #include <algorithm>
 
+#include "node/calls/membership.h"
 #include "node/calls/pending_calls.h"
 #include "node/calls/snapshot_requests.h"
 #include "node/calls/time_requests.h"
 #include "node/limits.h"
-#include "node/members/membership.h"
 
 namespace raft::node {
 

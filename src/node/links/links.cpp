@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "node/limits.h"
-#include "node/links/frame.h"
-#include "node/links/nested.h"
+#include "node/wire/frame.h"
+#include "node/wire/nested.h"
 #include "raft/assert.h"
 #include "raft/evicted.h"
 #include "raft/wire.h"

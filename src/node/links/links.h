@@ -15,11 +15,11 @@
 #include "node/host.h"
 #include "node/links/handshake.h"
 #include "node/links/last_addresses.h"
-#include "node/links/protocol.h"
 #include "node/links/sent_entries.h"
 #include "node/members/contacts.h"
 #include "node/members/roster.h"
 #include "node/members/succession.h"
+#include "node/wire/protocol.h"
 
 namespace raft::node {
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "node/links/protocol.h"
 #include "node/settings.h"
+#include "node/wire/protocol.h"
 #include "raft/codec_versions.h"
 
 namespace raft::node {
@@ -28,7 +28,7 @@ struct Roster {
   MachineVersion version = 1;  // the highest that this member has seen in force
   Index divergedAt = 0;        // where its digest differed from a majority's; 0: it does not
 
-  // The longest promise that may still last (node/calls/lease.h). Unless it is 0, the format is 3.
+  // The longest promise that may still last (node/elections/lease.h). Unless it is 0, the format is 3.
   std::uint64_t promiseMicros = 0;
 };
 

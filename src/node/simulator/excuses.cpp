@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "node/storage/inspection.h"
+#include "node/offline/inspection.h"
 #include "wal/format.h"
 
 namespace raft::node::simulator {

@@ -1,7 +1,7 @@
 // A crashed leader is replaced at once, and a request takes few messages.
-#include "node/links/frame.h"
-#include "node/links/protocol.h"
 #include "node/simulator/fixture.h"
+#include "node/wire/frame.h"
+#include "node/wire/protocol.h"
 #include "raft/wire.h"
 
 namespace raft::node::simulator::failover_test {

@@ -1,8 +1,8 @@
 // What a judge sees of each member of a seeded run. A violation fails the timeline.
 #pragma once
 #include "node/event.h"
-#include "node/links/protocol.h"
 #include "node/result.h"
+#include "node/wire/protocol.h"
 #include "raft/server.h"
 
 namespace raft::node::simulator {

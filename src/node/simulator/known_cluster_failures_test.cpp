@@ -2,9 +2,9 @@
 #include <map>
 #include <memory>
 
-#include "node/links/frame.h"
-#include "node/links/protocol.h"
 #include "node/simulator/known_failures.h"
+#include "node/wire/frame.h"
+#include "node/wire/protocol.h"
 #include "raft/wire.h"
 
 namespace raft::node::simulator::known_cluster_failures_test {

@@ -1,7 +1,7 @@
 // A store that may be the last copy of its data.
+#include "node/offline/rescue.h"
 #include "node/simulator/members_fixture.h"
 #include "node/state/store_guard.h"
-#include "node/storage/rescue.h"
 #include "wal/backup_file.h"
 
 namespace raft::node::simulator::last_copy_test {

@@ -1,6 +1,6 @@
 // Members that keep only a few commands in memory, on the simulator.
+#include "node/offline/inspection.h"
 #include "node/simulator/fixture.h"
-#include "node/storage/inspection.h"
 #include "raft/wire.h"
 
 namespace raft::node::simulator::log_window_test {

@@ -1,6 +1,6 @@
 // The state machine of a simulated member, and what a crash does to its store.
+#include "node/offline/rescue.h"
 #include "node/simulator/member.h"
-#include "node/storage/rescue.h"
 
 namespace raft::node::simulator {
 

@@ -1,8 +1,8 @@
 // Second clusters, wiped folders, and spares that vanish.
 #include <algorithm>
 
+#include "node/offline/rescue.h"
 #include "node/simulator/members_fixture.h"
-#include "node/storage/rescue.h"
 
 namespace raft::node::simulator::members_test {
 namespace {

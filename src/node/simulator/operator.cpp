@@ -5,8 +5,8 @@
 #include <iterator>
 #include <utility>
 
+#include "node/offline/retiring_recovery.h"
 #include "node/simulator/run.h"
-#include "node/storage/retiring_recovery.h"
 
 namespace raft::node::simulator {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "node/storage/stored.h"
+#include "node/members/stored.h"
 
 namespace raft::node::simulator {
 

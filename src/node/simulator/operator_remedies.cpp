@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <memory>
 
+#include "node/members/stored.h"
 #include "node/simulator/operator.h"
-#include "node/storage/stored.h"
 
 namespace raft::node::simulator {
 

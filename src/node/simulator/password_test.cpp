@@ -1,7 +1,7 @@
 // The password between members.
-#include "node/links/frame.h"
-#include "node/links/protocol.h"
 #include "node/simulator/members_fixture.h"
+#include "node/wire/frame.h"
+#include "node/wire/protocol.h"
 #include "raft/wire.h"
 
 namespace raft::node::simulator::password_test {

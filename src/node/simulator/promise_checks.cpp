@@ -1,7 +1,7 @@
 #include "node/simulator/promise_checks.h"
 
-#include "node/links/protocol.h"
-#include "node/storage/stored.h"
+#include "node/members/stored.h"
+#include "node/wire/protocol.h"
 #include "raft/wire.h"
 #include "wal/snapshot_file.h"
 

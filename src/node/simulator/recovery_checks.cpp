@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <tuple>
 
+#include "node/offline/rescue.h"
+#include "node/offline/rollback.h"
 #include "node/state/resume.h"
-#include "node/storage/rescue.h"
-#include "node/storage/rollback.h"
 #include "raft/wire.h"
 #include "wal/segment.h"
 

@@ -3,8 +3,8 @@
 #include <memory>
 #include <optional>
 
+#include "node/members/stored.h"
 #include "node/simulator/members_fixture.h"
-#include "node/storage/stored.h"
 
 namespace raft::node::simulator::restored_test {
 namespace {

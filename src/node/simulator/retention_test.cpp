@@ -1,7 +1,7 @@
 // Members that keep a history, and rewinds of their folders, on the simulator.
+#include "node/offline/rescue.h"
+#include "node/offline/rewind.h"
 #include "node/simulator/fixture.h"
-#include "node/storage/rescue.h"
-#include "node/storage/rewind.h"
 
 namespace raft::node::simulator::retention_test {
 namespace {

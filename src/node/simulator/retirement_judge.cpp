@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/storage/stored.h"
+#include "node/members/stored.h"
 
 namespace raft::node::simulator {
 

@@ -1,7 +1,7 @@
 // A recovery that retires the old cluster, on the simulator.
 #include "node/members/succession.h"
+#include "node/offline/retiring_recovery.h"
 #include "node/simulator/members_fixture.h"
-#include "node/storage/retiring_recovery.h"
 
 namespace raft::node::simulator::retirement_test {
 namespace {

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <map>
 
+#include "node/offline/rewind.h"
 #include "node/simulator/cause_judge.h"
-#include "node/storage/rewind.h"
 
 namespace raft::node::simulator {
 

@@ -1,6 +1,6 @@
 // Members that all begin with data, in a class that has hasData() and no sync().
+#include "node/offline/rescue.h"
 #include "node/simulator/members_fixture.h"
-#include "node/storage/rescue.h"
 
 namespace raft::node::simulator::seeded_store_test {
 namespace {

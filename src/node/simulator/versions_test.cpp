@@ -1,9 +1,9 @@
 // Upgrades on the simulator: when the version rises, and who is shut out afterwards.
 #include <algorithm>
 
-#include "node/links/frame.h"
+#include "node/members/stored.h"
 #include "node/simulator/fixture.h"
-#include "node/storage/stored.h"
+#include "node/wire/frame.h"
 #include "raft/wire.h"
 
 namespace raft::node::simulator::versions_test {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <map>
 
-#include "node/storage/stored.h"
+#include "node/members/stored.h"
 #include "raft/evicted.h"
 #include "raft/server.h"
 #include "wal/memory_folder_test_support.h"

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "node/host.h"
+#include "node/members/stored.h"
 #include "node/recent_times.h"
-#include "node/storage/stored.h"
 #include "wal/log.h"
 
 namespace raft::node {

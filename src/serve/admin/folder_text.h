@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string>
 
-#include "node/storage/inspection.h"
+#include "node/offline/inspection.h"
 #include "wal/backup_file.h"
 
 namespace raft::serve {

@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
+#include "node/offline/rescue.h"
+#include "node/offline/salvage.h"
 #include "node/state/snapshot_stream.h"
-#include "node/storage/rescue.h"
-#include "node/storage/salvage.h"
 #include "runtime/backup_path.h"
 #include "runtime/posix_folder.h"
 #include "runtime/threads.h"

@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "node/storage/rescue.h"
-#include "node/storage/salvage.h"
+#include "node/offline/rescue.h"
+#include "node/offline/salvage.h"
 #include "redis/lua/self_check.h"
 #include "redis/protocol/words.h"
 #include "runtime/rescue.h"

@@ -1,5 +1,5 @@
 // The subcommand `rewind`: it writes a backup of an earlier state from a data directory.
-#include "node/storage/rewind.h"
+#include "node/offline/rewind.h"
 
 #include <chrono>
 #include <filesystem>

@@ -4,7 +4,7 @@
 #include <future>
 #include <stdexcept>
 
-#include "node/storage/rescue.h"
+#include "node/offline/rescue.h"
 #include "node/words.h"
 #include "runtime/loop_service.h"
 #include "runtime/rescue.h"

@@ -1,0 +1,126 @@
+#include "node/elections/elections.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/limits.h"
+
+namespace raft::node {
+
+namespace {
+
+bool asksForVote(const Message& message) {
+  return std::holds_alternative<PreVote::Request>(message) ||
+         std::holds_alternative<RequestVote::Request>(message);
+}
+
+std::optional<ServerId> mostCompleteVoter(const Server& server, const ServerSet& candidates) {
+  const Leader& leader = *server.as<Leader>();
+  const auto rank = [&](ServerId id) {
+    return std::pair(leader.of(id).matchIndex.value, leader.of(id).beyond.heardAt);
+  };
+  std::optional<ServerId> best;
+  for (const ServerId id : server.configuration.allVoters() & candidates) {
+    if (!best || rank(id) > rank(*best)) best = id;
+  }
+  return best;
+}
+
+}  // namespace
+
+Elections::Elections(Host& host, const Settings& settings, Roster& roster, Server& server,
+                     Links& links, const IdentityGuard& identity,
+                     const DivergenceDetector& detector, Step step)
+    : lease(host, settings, roster, server, links),
+      liveness(host, settings, server, links, step),
+      timing(settings, server, links),
+      host_(host),
+      settings_(settings),
+      server_(server),
+      identity_(identity),
+      detector_(detector),
+      step_(std::move(step)),
+      crashes_(host, roster, server, links) {}
+
+void Elections::actOnCrashes(Time now) {
+  const std::optional<Timeout> hint = crashes_.turn();
+  if (!hint || now < lease.promisedUntil()) return;
+  liveness.forget(hint->down);
+  step_(*hint);
+}
+
+void Elections::standIfDue(Time now) {
+  timing.turn(now);
+  if (server_.leader()) hadLeaderAt_ = now;
+  if (now >= timerDueAt()) step_(Timeout{});
+}
+
+Time Elections::timerDueAt() const {
+  if (server_.id == ServerId{0} || !identity_.bootstrapper.mayStand()) return Time::max();
+  return std::max({server_.deadline(), ties_.standsBackUntil(), timing.timerWaitsUntil(),
+                   lease.promisedUntil()});
+}
+
+void Elections::tick(Time now, Duration syncTime) {
+  timing.tick(now, syncTime);
+  lease.tick();
+}
+
+// The others may need a diverged member's vote, and lack entries of its log. That log is right,
+// so as a last resort the member wins an election, passes the entries on, and withdraws.
+bool Elections::maySend(const Message& message) const {
+  return !asksForVote(message) || !detector_.hasDiverged() ||
+         host_.now() - hadLeaderAt_ >= timeoutsUntilDivergedStands * settings_.electionTimeout;
+}
+
+bool Elections::mayReceive(const Message& message) const {
+  if (lease.forbids(message)) return false;
+  return !std::holds_alternative<TimeoutNow::Request>(message) || !detector_.hasDiverged();
+}
+
+void Elections::deliver(Envelope envelope) {
+  if (server_.id != ServerId{0}) liveness.onMessage(envelope);
+  forgetLeaderIfItStands(envelope);
+  if (const auto* request = std::get_if<PreVote::Request>(&envelope.message))
+    return ties_.onAnswered(*request, step_(envelope));
+  const bool isAnswer = std::holds_alternative<PreVote::Response>(envelope.message);
+  if (!isAnswer || host_.now() >= ties_.standsBackUntil()) step_(std::move(envelope));
+}
+
+// A leader that asks for pre-votes has stepped down, or has restarted too quickly for the
+// CrashDetector.
+void Elections::forgetLeaderIfItStands(const Envelope& envelope) {
+  const auto* request = std::get_if<PreVote::Request>(&envelope.message);
+  if (!request || envelope.from != server_.leader() || request->term <= server_.currentTerm) return;
+  liveness.forget({envelope.from});
+  step_(Timeout{{envelope.from}});
+}
+
+void Elections::describe(Status& status) const {
+  lease.describe(status);
+  status.electionTimeout =
+      server_.id == ServerId{0} ? settings_.electionTimeout : server_.settings.electionTimeoutMin;
+  for (MemberStatus& member : status.members) {
+    if (member.answers) member.roundTrip = timing.roundTripTo(member.id);
+  }
+}
+
+std::optional<ServerId> bestSuccessor(const Server& server, const ServerSet& connected,
+                                      const ClusterHealth& health) {
+  const std::optional<ServerId> healthy = mostCompleteVoter(server, connected & health.healthy());
+  return healthy ? healthy : mostCompleteVoter(server, connected & health.usable());
+}
+
+std::optional<ServerId> successorWith(Index entry, const Server& server,
+                                      const ClusterHealth& health) {
+  std::optional<ServerId> best;
+  for (const ServerId voter : health.substitutesFor(server.id)) {
+    const Index match = server.as<Leader>()->of(voter).matchIndex;
+    if (match < entry || health.of(voter) == MemberHealth::FilesLost) continue;
+    best = voter;
+    entry = match;
+  }
+  return best;
+}
+
+}  // namespace raft::node

@@ -1,0 +1,65 @@
+// Decides when this member stands for an election, which messages of one reach its server, and to
+// whom it hands over the lead.
+#pragma once
+#include <functional>
+#include <optional>
+
+#include "node/elections/crash_detector.h"
+#include "node/elections/election_timing.h"
+#include "node/elections/health.h"
+#include "node/elections/lease.h"
+#include "node/elections/liveness.h"
+#include "node/elections/tie_breaker.h"
+#include "node/identity/identity_guard.h"
+#include "node/state/divergence.h"
+
+namespace raft::node {
+
+class Elections {
+ public:
+  using Step = std::function<const Effects&(const Input&)>;
+
+  Elections(Host& host, const Settings& settings, Roster& roster, Server& server, Links& links,
+            const IdentityGuard& identity, const DivergenceDetector& detector, Step step);
+
+  void onRefused(LinkId link) { crashes_.onRefused(link); }
+  // Call both in each turn of an admitted member. They give the server its timeouts.
+  void actOnCrashes(Time now);
+  void standIfDue(Time now);
+  void tick(Time now, Duration syncTime);
+  Time deadline() const { return std::min(timerDueAt(), crashes_.deadline()); }
+
+  bool maySend(const Message& message) const;
+  bool mayReceive(const Message& message) const;
+  // Gives the server a message that it may receive, unless this member stands back.
+  void deliver(Envelope envelope);
+  void describe(Status& status) const;
+
+  // These also serve reads, carry messages, and measure links.
+  Lease lease;
+  Liveness liveness;
+  ElectionTiming timing;
+
+ private:
+  Time timerDueAt() const;
+  void forgetLeaderIfItStands(const Envelope& envelope);
+
+  Host& host_;
+  const Settings& settings_;
+  const Server& server_;
+  const IdentityGuard& identity_;
+  const DivergenceDetector& detector_;
+  Step step_;
+  CrashDetector crashes_;
+  TieBreaker ties_{host_, server_};
+  Time hadLeaderAt_ = host_.now();  // the start time, until there is a leader
+};
+
+// The connected voter to which a leader should hand over.
+std::optional<ServerId> bestSuccessor(const Server& server, const ServerSet& connected,
+                                      const ClusterHealth& health);
+// The same for a leader that cannot read that entry, since only a leader sends snapshots.
+std::optional<ServerId> successorWith(Index entry, const Server& server,
+                                      const ClusterHealth& health);
+
+}  // namespace raft::node

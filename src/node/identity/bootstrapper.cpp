@@ -1,0 +1,140 @@
+#include "node/identity/bootstrapper.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "node/limits.h"
+#include "node/state/first_state.h"
+
+namespace raft::node {
+
+namespace {
+
+// By Settings::cluster, whatever the settings are now.
+bool isFoundedByAddresses(const Roster& roster) {
+  std::vector<std::string> addresses(roster.members.size());
+  std::ranges::transform(roster.members, addresses.begin(), &MemberRecord::address);
+  return roster.cluster == hashOfAddresses(std::move(addresses));
+}
+
+}  // namespace
+
+void Bootstrapper::tick() {
+  const bool isWithoutCluster = roster_.self.id == ServerId{0} && !links_.seesCluster();
+  ticksWithoutCluster_ = isWithoutCluster ? ticksWithoutCluster_ + 1 : 0;
+  if (std::string owner = isWithoutCluster ? links_.unlistedOwner() : ""; !owner.empty()) {
+    unlistedOwner_ = std::move(owner);
+    ownedUntil_ = host_.now() + timeoutsUntilDisconnect * settings_.electionTimeout;
+  }
+  const bool hasWaited = ticksWithoutCluster_ / heartbeatsPerTimeout >= timeoutsUntilBootstrap;
+  if (hasWaited) roster_.cluster = 0;  // the one that it has asked may be gone for good
+  const std::string obstacle = hasWaited && !settings_.bootstrap.empty() ? tryToCreate() : "";
+  // Founders pass through some obstacles while the first of them creates the cluster.
+  ticksOfObstacle_ = obstacle.empty() ? 0 : ticksOfObstacle_ + 1;
+  const bool lasts = ticksOfObstacle_ / heartbeatsPerTimeout >= timeoutsUntilUnresponsive;
+  alarms_.set(Error::Code::BootstrapWaits, lasts ? obstacle : "");
+  watchContacts();
+  watchOwnAddress();
+}
+
+// Returns what it waits for, if an operator may have to act.
+std::string Bootstrapper::tryToCreate() {
+  const std::string& option = settings_.names.bootstrap;
+  const std::string waits = "This member is empty, and has found no cluster. It waits, because ";
+  const std::set<std::string> listed(settings_.bootstrap.begin(), settings_.bootstrap.end());
+  if (!listed.contains(settings_.address)) {
+    return words(waits, option, " does not name its address, ", settings_.address,
+                 ". Start the listed members, or add it to the list.");
+  }
+  // All listed members may have lost their data, and a new cluster would serve none.
+  if (host_.now() < ownedUntil_) {
+    return words(waits, "the cluster of ", unlistedOwner_, " has a member at each address of its ",
+                 option,
+                 ". To join that cluster, add that address to the list. To create a new one, ",
+                 "remove those members there, or use other addresses.");
+  }
+  const Links::Answer own = {roster_.self, links_.ownProcess()};
+  std::vector<MemberRecord> founders;
+  std::string restorer;
+  for (const std::string& address : listed) {
+    const auto answer = address == settings_.address ? own : links_.answerAt(address);
+    if (!answer) {
+      return words(waits, address,
+                   " does not answer, and may have the data. Start that member, or take it out of ",
+                   option, " everywhere if it has none.");
+    }
+    if (answer->peer.address != address ||
+        answer->process.bootstrapList != own.process.bootstrapList) {
+      return words(waits, "the member at ", address, " has another ", option, " or ",
+                   settings_.names.address, ". Give all the same list.");
+    }
+    if (std::ranges::count(founders, answer->peer.identity, &MemberRecord::identity) != 0) {
+      return words(waits, address, " has a copy of another member's data directory. Empty it.");
+    }
+    founders.push_back(answer->peer);
+    if (restorer.empty() && answer->process.bootstrapsFromBackup) restorer = address;
+  }
+  isRestoreDue_ = restorer == settings_.address;
+  if (restorer.empty() && founders.front() == roster_.self)
+    createCluster(roster_, std::move(founders), hashOf(host_.nonce()));
+  return {};
+}
+
+// The founders of Settings::cluster start with a majority, but not beside a cluster that they have
+// met. That holds through a short silence, such as a restart.
+void Bootstrapper::watchContacts() {
+  const Contacts& contacts = links_.contacts();
+  const bool bringsData = hasOnlyFirstState(roster_, server_.log);
+  const bool isEmptyFounder =
+      bringsData || (roster_.founders > 1 && server_.log.lastIndex() == Index{0} &&
+                     isFoundedByAddresses(roster_));
+  if (isEmptyFounder && contacts.hasMetOtherCluster())
+    standNotBefore_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
+  mayStand_ = !(isEmptyFounder || hasAlwaysBeenAlone(roster_)) ||
+              (contacts.hasTriedAll() && host_.now() >= standNotBefore_);
+  std::string sentence = contacts.alarm();
+  whyNotServing_ = {Error::Code::OtherCluster, contacts.mustNotServe() ? sentence : ""};
+  if (roster_.founders > 1 && server_.currentTerm == Term{0} && !sentence.empty()) {
+    sentence += words(" To join it, start this member with an empty data directory and ",
+                      settings_.names.bootstrap, ".");
+  }
+  if (bringsData && !sentence.empty())
+    sentence = "Founders that bring data must all have the same store. " + sentence;
+  if (sentence.empty() && links_.isRejected() && !mustYieldId()) {
+    sentence = words(links_.rejectionReason(), ". One of the two belongs to a second cluster, ",
+                     "bootstrapped with an empty directory. Stop the members of that one.");
+  }
+  alarms_.set(Error::Code::OtherCluster, std::move(sentence));
+}
+
+// The alarm lasts through a silence, so that it is logged once.
+void Bootstrapper::watchOwnAddress() {
+  const std::optional<ServerId> holder =
+      roster_.self.id == ServerId{0} ? links_.holderOfOwnAddress() : ServerId{0};
+  if (!holder) return;
+  if (*holder == ServerId{0}) return alarms_.set(Error::Code::AddressTaken, {});
+  const OptionNames& names = settings_.names;
+  const std::string taken = words("member ", *holder, " has its address, ", settings_.address,
+                                  ", with another data directory. ");
+  alarms_.set(
+      Error::Code::AddressTaken,
+      settings_.bootstrap.empty()
+          ? words("This member cannot join: ", taken, "If that directory is lost, remove member ",
+                  *holder, " at another member; this one then joins by itself (", names.manual,
+                  ", \"Replace a member\").")
+          : words("This member is empty, and ", taken,
+                  "It replaces that member as soon as the others have a majority. If a majority "
+                  "has lost its data, or all others are being removed, run ",
+                  names.recover, " at a survivor (", names.manual, ")."));
+}
+
+// If two folders have one id, the one with entries and with other members behind it goes on. So a
+// wiped peer cannot stop it. A founder that is alone may have elected itself before it heard.
+bool Bootstrapper::mustYieldId() const {
+  return !links_.rejectionReason().empty() &&
+         (server_.log.lastIndex() == Index{0} || hasOnlyFirstState(roster_, server_.log) ||
+          hasAlwaysBeenAlone(roster_));
+}
+
+}  // namespace raft::node

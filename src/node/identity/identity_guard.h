@@ -1,0 +1,65 @@
+// Decides whether this member may go on: it must not be removed, replaced, a stale or second copy,
+// ahead of its cluster, or founded on other data.
+#pragma once
+#include <functional>
+#include <vector>
+
+#include "node/identity/bootstrapper.h"
+#include "node/identity/founder_check.h"
+#include "node/identity/history_check.h"
+#include "node/identity/identity.h"
+#include "node/identity/known_commits.h"
+#include "node/storage/parts.h"
+
+namespace raft::node {
+
+class IdentityGuard {
+ public:
+  // `table` is the replicated one. `read` confirms the leader without a lease.
+  IdentityGuard(const NodeParts& parts, const Persistent& atStart,
+                const std::vector<MemberRecord>& table, HistoryCheck::Read read);
+
+  // Each of these may close the node.
+  void closeIfExcluded();
+  void closeIfStale();
+  // After a step with a message of a peer.
+  void closeIfContradicted(const Effects& effects);
+  // Whether the server may get that message.
+  bool admits(LinkId link, const Envelope& envelope);
+  // Ignores packets that are about something else.
+  template <class Kind>
+  void receive([[maybe_unused]] ServerId from, [[maybe_unused]] const Kind& it) {
+    if constexpr (requires { identity.receive(from, it); }) {
+      closeIf(identity.receive(from, it));
+    } else if constexpr (std::same_as<Kind, FirstStore>) {
+      founders_.receive(from, it);
+    } else if constexpr (std::same_as<Kind, FirstLogEnd>) {
+      history.receive(from, it);
+    } else if constexpr (std::same_as<Kind, CommitReport>) {
+      if (!commits_.receive(it)) closeAsAheadOf(from);
+    }
+  }
+
+  void onStep(const Effects& effects) { commits_.onStep(effects); }
+  // Sends what a peer must know before that message.
+  void beforeSend(const Envelope& envelope);
+  void tellFirstStore() { founders_.tick(); }
+
+  // These also keep the member file, bound reads, and create the cluster.
+  Identity identity;
+  HistoryCheck history;
+  Bootstrapper bootstrapper;
+
+ private:
+  void closeIf(const std::optional<Reason>& why) const;
+  void closeAsAheadOf(ServerId leader) { closeIf(identity.receive(leader, AheadNotice{})); }
+  void yieldId();
+
+  const NodeParts& node_;
+  const std::vector<MemberRecord>& table_;
+  KnownCommits commits_{node_.server, node_.links, node_.log};
+  FounderCheck founders_{node_.folder, node_.applier.state().machine(), node_.roster, node_.links,
+                         node_.alarms};
+};
+
+}  // namespace raft::node

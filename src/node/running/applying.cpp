@@ -1,0 +1,55 @@
+// When a node applies its committed entries.
+#include "node/limits.h"
+#include "node/running/running_node.h"
+
+namespace raft::node {
+
+// An entry may take long, so the peers and the disk first get their work.
+void RunningNode::applyCommitted() {
+  applier_.setLimit(announcer_.announce());
+  applier_.setDurable(server_.durableIndex, log_.durableSnapshot());
+  if (host_.now() < applyingDueAt()) return applier_.saveIfDue();
+  forwardCalls();
+  inbox_.proposeQueued();
+  links_.flush();
+  host_.flush();
+  log_.turn(false);
+  const Time began = host_.now();
+  applier_.turn();
+  if (isActive()) storage_.window.feedApplier();
+  elections_.liveness.onApplied(began);
+  // A member that has fallen behind does not pause, or it would never catch up.
+  const Duration pause = settings_.electionTimeout / applyDeferralDivisor;
+  applyBy_ = applier_.hasWork() ? began : began + pause;
+}
+
+// The leader waits for a follower's log. Unless the follower has calls, its state can wait a
+// little.
+Time RunningNode::applyingDueAt() const {
+  if (!applier_.hasWork()) return Time::max();
+  const bool isAwaited = server_.isLeader() || calls_.hasClients();
+  return isAwaited || !log_.hasWork() ? Time{} : applyBy_;
+}
+
+Applier::Callbacks RunningNode::applierCallbacks() {
+  return {.applied = std::bind_front(&RunningNode::onApplied, this),
+          .loaded = [this] { onSnapshotLoaded(); },
+          .loadFailed = [this](const Error& error) { close(withRemedy(error, settings_.names)); },
+          .saveFailed =
+              [this](const wal::Error& error) {
+                calls_.snapshots.fail(error);
+                storage_.onSaveFailed(error);
+              },
+          .discarded = [this] { calls_.snapshots.completeAll(log_.durableSnapshot()); }};
+}
+
+void RunningNode::onSnapshotLoaded() {
+  onTableChanged();
+  onVersionInForce(applier_.lastApplied());
+  detector_.onSnapshotLoaded();
+  clock_.onSet();
+  const machine::ReplicatedState::BatchId own = applier_.state().lastBatchOf(server_.id);
+  if (own.incarnation == roster_.starts) calls_.proposals.onReplacedBySnapshot(own.sequence);
+}
+
+}  // namespace raft::node

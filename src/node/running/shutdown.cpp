@@ -1,0 +1,36 @@
+// The end of a member: when it is asked to stop, or cannot continue.
+#include "node/limits.h"
+#include "node/running/running_node.h"
+
+namespace raft::node {
+
+void RunningNode::stop() {
+  if (phase_ != Phase::Running) return;
+  phase_ = Phase::Stopping;
+  stopAt_ = host_.now() + timeoutsToStop * (settings_.electionTimeout + log_.syncTime());
+}
+
+// A stopping leader transfers its leadership, or the cluster would have none for an election
+// timeout (thesis §3.10). It stays until it hears of its successor, which may need its vote.
+void RunningNode::continueShutdown() {
+  const bool hasCalls = calls_.hasClients();
+  const bool hasSuccessor = server_.isLeader() && inbox_.successor();
+  const bool awaitsLeader = reporter_.awaitsSuccessor();
+  if (hasSuccessor) inbox_.transferLeadership(0);
+  const bool isDone = !hasSuccessor && !awaitsLeader && !(hasCalls && forwarder_.route().exists());
+  if (isDone || host_.now() >= stopAt_) close({Error::Code::Stopped});
+}
+
+// `why` has no text after stop(). A diverged state is not saved: the right program may get the
+// right one from the log.
+void RunningNode::close(const Reason& why) {
+  if (!isActive()) return;
+  const bool saves = why.code == Error::Code::Stopped &&
+                     (log_.problem().empty() || log_.unreadable()) && !detector_.hasDiverged();
+  phase_ = saves ? Phase::Saving : Phase::Closing;
+  if (saves && !applier_.keepsState()) applier_.requestSnapshot(applier_.lastCommands());
+  reporter_.onStopped(why);
+  calls_.expire(Time::max(), reporter_.whyStopped());
+}
+
+}  // namespace raft::node

@@ -1,0 +1,180 @@
+#include "node/storage/storage.h"
+
+namespace raft::node {
+
+Storage::Storage(const NodeParts& parts, wal::ReservedFolder& logFolder,
+                 wal::Folder& snapshotFolder, Callbacks callbacks)
+    : transfers(parts.host, snapshotFolder, parts.settings, parts.server, parts.links, parts.alarms,
+                transferCallbacks()),
+      window(parts.host, parts.folder, parts.settings, parts.server, parts.log, parts.applier,
+             callbacks.sendWhole),
+      space(parts.host, parts.settings, parts.folder, logFolder, parts.server, parts.links,
+            parts.applier, parts.log, parts.alarms),
+      node_(parts),
+      callbacks_(std::move(callbacks)) {}
+
+void Storage::onSaveFailed(const wal::Error& error) {
+  if (error.code == wal::Error::Code::DiskFull) retention_.giveWay();
+  if (codeOf(error) == Error::Code::CorruptState) applier_.state().machine().isCorrupt = true;
+  closeIfCorrupt();
+}
+
+// A start repairs the state from the disk. If that is damaged, too, clients can save the rest.
+void Storage::closeIfCorrupt() {
+  if (!applier_.state().machine().isCorrupt || applier_.isReplacing(log_.durableSnapshot())) return;
+  if (std::ranges::count(alarms_.all(), Error::Code::FilesLost, &Alarm::code) != 0) return;
+  node_.close(
+      {Error::Code::CorruptState,
+       corruptState().message + " Then start the member again: its data directory is not harmed."});
+}
+
+// The core would offer a lost snapshot for ever. Without the transfer, it offers its newest one.
+void Storage::forgetTransfersOf(Index index) {
+  compactor_.forgetOffersOf(index);
+  Leader* leader = server_.as<Leader>();
+  if (!leader || index >= server_.log.baseIndex()) return;
+  std::erase_if(leader->beyond.transfers, [&](const SnapshotTransfer& each) {
+    return each.snapshot.lastIncludedIndex == index;
+  });
+}
+
+// The memory may have the only whole copy, so the member goes on, and saves that.
+void Storage::onSnapshotUnreadable(Index index, const wal::Error& error) {
+  forgetTransfersOf(index);
+  applier_.onSnapshotLost(index);
+  if (!applier_.isReplacing(index)) return;
+  transfers.onReplacing(index);
+  alarms_.set(Error::Code::SnapshotFails,
+              error.message + " This member saves a new snapshot. Check its disk.");
+}
+
+SnapshotTransfers::Callbacks Storage::transferCallbacks() {
+  const auto unreadable = [this](Index index, const wal::Error& error) {
+    if (compactor_.isBeingSent(index)) onSnapshotUnreadable(index, error);
+  };
+  const auto bareHeader = [this](Index index) {
+    forgetTransfersOf(index);
+    applier_.requestWhole(index);
+  };
+  return {std::bind_front(&Storage::onFetched, this), unreadable, bareHeader,
+          [this] { retention_.giveWay(); }};
+}
+
+FileWatch::Callbacks Storage::fileCallbacks() {
+  const auto filesDeleted = [this] {
+    applier_.onFilesDeleted();
+    links_.onFilesDeleted();
+  };
+  return {.snapshotUnreadable = std::bind_front(&Storage::onSnapshotUnreadable, this),
+          .memberFileDamaged = callbacks_.memberFileDamaged,
+          .filesDeleted = filesDeleted,
+          .retiredDamaged = std::bind_front(&Storage::onRetiredDamaged, this)};
+}
+
+void Storage::onRetiredDamaged(std::uint64_t segment) {
+  compactor_.dropIfEvictedUpTo(server_.log.baseIndex());
+  retention_.onDamaged(segment);
+}
+
+// A wrong state must not spread. And to a follower, blocks are a sign of its leader's life.
+bool Storage::serveBlock(LinkId link, const BlockRequest& request, bool hasDiverged) {
+  if (!server_.isLeader() || hasDiverged || applier_.isReplacing(request.snapshot)) {
+    links_.send(link, BlockResponse{request.snapshot, request.number});
+    return false;
+  }
+  applier_.onBlockRequest();
+  compactor_.onBlockRequest();
+  transfers.receive(link, request);
+  return true;
+}
+
+bool Storage::mustFetch(const InstallSnapshot::Request& install) const {
+  const Index index = install.lastIncludedIndex;
+  const Term term = install.lastIncludedTerm;
+  const bool hasEntries = index <= server_.commitIndex || server_.log.matches(index, term);
+  return (!hasEntries || wantsSnapshot(index)) && !server_.contradictsCommit(index, term) &&
+         install.term >= server_.currentTerm;
+}
+
+void Storage::watchDisk() {
+  closeIfCorrupt();
+  if (!node_.isActive()) return;
+  files_.tick(node_.roster.self.identity);
+  watchUnreadable();
+  if (!node_.isActive()) return;
+  space.tick();
+  // No snapshot shows the size of a store that syncs, so it may be all that the disk holds.
+  const DiskUsage disk = host_.diskUsage();
+  const std::uint64_t used = disk.totalBytes - std::min(disk.totalBytes, disk.freeBytes);
+  stalls_.tick(applier_.state().machine().syncs() ? used : space.dataBytes());
+  using enum event::DiskFailed::Operation;
+  event::DiskFailed failed{StoreSnapshot, transfers.storeProblem(applier_.lastApplied())};
+  if (failed.cause.empty()) failed = {SaveSnapshot, applier_.saveProblem()};
+  if (failed.cause.empty()) failed = {RemoveSnapshot, compactor_.problem()};
+  if (failed.cause.empty() && applier_.isReplacing(log_.durableSnapshot()))
+    return;  // SnapshotFails stays as it is
+  alarms_.set(Error::Code::SnapshotFails,
+              failed.cause.empty() ? "" : sentenceOf(failed) + " It keeps trying.");
+}
+
+// On a short disk, the backlog gives way. The next one stays in memory, or its follower might need
+// one snapshot after another.
+void Storage::placeBacklog() {
+  compactor_.dropUnusedBacklog(links_.connected());
+  const bool isShort = !space.hasRoomForRetired();
+  if (isShort) compactor_.dropIfEvictedUpTo(server_.log.baseIndex());
+  window.setPaused(compactor_.isAnyBehind(links_.connected()) && (isShort || !window.evicts()));
+  server_.settings.beyond.maxBacklogBytes = compactor_.maxBacklogBytes(window.evicts());
+  const Leader* leader = server_.as<Leader>();
+  if (leader && !leader->beyond.catchingUp.empty()) window.evictUpTo(applier_.lastSaved());
+}
+
+// An entry that is compacted before it is written would be missing from the history.
+bool Storage::mayCompact() const {
+  return !retention_.isOn() || applier_.lastSaved() <= server_.durableIndex ||
+         !log_.problem().empty();
+}
+
+void Storage::compact(Duration now, Duration entriesTime) {
+  compactor_.noteSnapshot(applier_.lastSaved(), applier_.snapshotBytes());
+  placeBacklog();
+  const Index saved = applier_.lastSaved();
+  if (mayCompact() && compactor_.shouldCompact(saved, links_.connected())) {
+    // The same setting also limits the wait for a new voter.
+    Duration& patience = server_.settings.beyond.catchUpPatience;
+    const Duration usual = patience;
+    if (space.hasSpareRoom()) patience = compactor_.patience();
+    node_.step(Compact{saved});
+    patience = usual;
+  }
+  log_.allowDeferring(space.hasSpareRoom());
+  if (retention_.isBlind() && !space.hasRoomForRetired()) retention_.giveWay();
+  retention_.tick(now, entriesTime, space.roomForHistory());
+  removeOldFiles(compactor_.firstEvicted());
+}
+
+void Storage::removeOldFiles(Index neededEntry) {
+  window.removeRetiredBefore(neededEntry, retention_.first().segment);
+  compactor_.removeOldSnapshots(retention_.first().snapshot);
+}
+
+// Each step waits for a job, whose end brings the next turn. A failure only leaves more to replay.
+// A fetched snapshot includes all that was applied, so the member need neither load nor save then.
+bool Storage::finishSaving() {
+  applier_.saveIfDue();
+  if (applier_.isSnapshotRequested() && !applier_.awaitsLoad()) return false;
+  if (mayCompact() && applier_.lastSaved() > server_.log.baseIndex())
+    node_.step(Compact{applier_.lastSaved()});
+  if (log_.problem().empty() && log_.durableSnapshot() < applier_.lastSaved()) return false;
+  removeOldFiles(0);
+  return !compactor_.isRemoving() && !window.isRemoving();
+}
+
+const char* Storage::budgetInUse() const {
+  if (log_.hasWork()) return "writes";
+  if (!transfers.isIdle()) return "blocks of a snapshot";
+  if (!window.isIdle()) return "evicted entries";
+  return compactor_.isRemoving() ? "removals of snapshots" : nullptr;
+}
+
+}  // namespace raft::node

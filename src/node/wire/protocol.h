@@ -1,0 +1,282 @@
+// The messages between members. Each frame holds one Packet.
+//
+// Different releases must interoperate. So no field ever changes. A new packet type goes last,
+// raises protocolVersion, and is sent only to peers whose Hello has that version.
+#pragma once
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "machine/entry.h"
+#include "node/status.h"
+#include "raft/codec.h"
+#include "wal/commit_history.h"
+
+namespace raft::node {
+
+using machine::MemberRecord;
+using raft::operator==;
+
+constexpr std::uint32_t protocolVersion = 8;
+constexpr std::uint32_t oldestProtocolVersion = 1;
+constexpr std::uint32_t reportingProtocol = 2;  // adds StatusReport
+// From this one on, a member knows the versions of state machines, and stops at an unknown entry.
+constexpr std::uint32_t versionedProtocol = 3;
+constexpr std::uint32_t clockProtocol = 4;        // adds ClockReport and SetTime
+constexpr std::uint32_t diskProtocol = 4;         // adds DiskReport
+constexpr std::uint32_t passwordProtocol = 4;     // adds PasswordChallenge
+constexpr std::uint32_t promotionProtocol = 4;    // adds PromoteRequest
+constexpr std::uint32_t detailsProtocol = 5;      // adds MemberDetails
+constexpr std::uint32_t noticeProtocol = 6;       // adds CommitNotice
+constexpr std::uint32_t roomProtocol = 6;         // adds RoomReport
+constexpr std::uint32_t identityProtocol = 6;     // adds ProcessReport and Watermarks
+constexpr std::uint32_t provenanceProtocol = 6;   // adds UnconfirmedDigest
+constexpr std::uint32_t historyProtocol = 7;      // adds FirstLogEnd and AheadNotice
+constexpr std::uint32_t problemProtocol = 7;      // adds ProblemReport
+constexpr std::uint32_t syncProtocol = 7;         // adds SyncReport
+constexpr std::uint32_t tlsPasswordProtocol = 7;  // asks for the password under TLS, too
+constexpr std::uint32_t commitsProtocol = 8;      // adds CommitReport
+constexpr std::uint32_t firstStoreProtocol = 8;   // adds FirstStore
+constexpr std::uint32_t healthProtocol = 8;       // adds HealthReport
+constexpr std::uint32_t retirementProtocol = 8;   // adds Predecessors and RetireNotice
+constexpr std::uint32_t leaseProtocol = 8;        // adds LeaseRequest and LeaseGrant
+constexpr std::uint32_t repairProtocol = 8;       // adds SnapshotRequest
+
+// The first packet of each side. It is repeated when its contents change. With the identity 0 it is
+// anonymous: it tells only the sender's cluster, and each release refuses it.
+struct Hello {
+  std::uint32_t version = protocolVersion;
+  std::uint32_t oldestVersion = oldestProtocolVersion;
+  std::uint32_t codec = codecVersion;
+  std::uint64_t cluster = 0;  // 0: it has none yet
+  MemberRecord from = {};     // with the id 0, it asks to be admitted
+  std::vector<MemberRecord> members = {};
+};
+struct Ping {};  // shows that an idle connection works
+struct Rpc {
+  std::string_view envelope = {};  // a Raft message, encoded by raft/codec.h
+};
+
+// The next three go to the leader of `term`. Any other member drops them, and the sender resends
+// them when it learns of a new leader.
+struct ProposeRequest {
+  Term term = 0;
+  std::string_view payload = {};  // a machine::Payload
+};
+struct ReadIndexRequest {
+  Term term = 0;
+  std::uint64_t requestId = 0;
+};
+struct TransferRequest {
+  Term term = 0;
+  ServerId to = 0;  // 0: any voter
+};
+// The answer to ReadIndexRequest, on the same connection.
+struct ReadIndexResponse {
+  std::uint64_t requestId = 0;
+  Index index = 0;
+};
+
+// A follower pulls the snapshot that an InstallSnapshot has named, block by block.
+struct BlockRequest {
+  Index snapshot = 0;
+  std::uint64_t number = 0;
+};
+struct BlockResponse {
+  Index snapshot = 0;
+  std::uint64_t number = 0;
+  std::uint64_t blocks = 0;  // 0: the sender does not have that snapshot
+  std::string_view bytes = {};
+};
+
+struct Digest {
+  Index index = 0;
+  std::uint64_t value = 0;
+};
+
+// From version 2 on. MemberReport is part of the protocol, so it gets no more fields.
+struct Lag {
+  ServerId member = 0;
+  std::uint64_t entries = 0;
+};
+struct StatusReport {
+  MemberReport own = {};
+  std::vector<Lag> lags = {};  // only a leader knows them
+};
+
+// From version 3 on.
+struct VersionReport {  // follows each Hello, once the other side's protocol is known
+  MachineVersion known = 1;
+  MachineVersion allowed = 1;  // by Settings::maxVersion
+  MachineVersion inForce = 1;
+};
+struct ReplyHash {        // in place of a Digest, for a class without one
+  Digest ofReplies = {};  // since the previous comparison
+};
+
+// From version 4 on.
+// It follows each VersionReport, and is repeated. All times are in microseconds.
+struct ClockReport {
+  std::uint64_t time = 0;    // the sender's wall clock, since 1970
+  std::uint64_t sentAt = 0;  // by the sender's monotonic clock
+  // `sentAt` of the receiver's last report, plus the time since its arrival. 0: none has arrived.
+  std::uint64_t echo = 0;
+};
+inline ClockReport clockReport(Duration time, Time sentAt, Time echo = {}) {
+  const auto micros = [](Duration it) {
+    return static_cast<std::uint64_t>(std::max(it, Duration::zero()).count());
+  };
+  return {micros(time), micros(sentAt.sinceOrigin()), micros(echo.sinceOrigin())};
+}
+struct SetTimeRequest {  // to the leader of `term`, like a TransferRequest
+  Term term = 0;
+  std::uint64_t requestId = 0;
+};
+struct DiskReport {  // is repeated while the sender's disk is full, and sent once afterwards
+  bool isFull = false;
+};
+
+struct PromoteRequest {  // to the leader of `term`: an add() waits for this learner
+  Term term = 0;
+  ServerId learner = 0;
+};
+// These three precede the acceptor's Hello (node/links/handshake.h).
+struct PasswordChallenge {
+  std::string nonce = {};
+};
+struct PasswordResponse {
+  std::string proof = {};  // empty: it has no password
+  std::string nonce = {};
+};
+struct PasswordResult {
+  bool isRefused = false;
+  std::string proof = {};
+};
+
+// From version 6 on.
+struct ProcessReport {              // precedes each VersionReport
+  std::uint64_t token = 0;          // random, so it tells a copy of a member from that member
+  std::uint64_t start = 0;          // Roster::starts
+  std::uint64_t bootstrapList = 0;  // a hash of Settings::bootstrap; 0: it has none
+  bool bootstrapsFromBackup = false;
+  std::uint64_t fingerprint = 0;  // Settings::fingerprint
+};
+// These three find a second process of one member (links_admission.cpp).
+struct AliveRequest {
+  std::uint64_t requestId = 0;
+};
+struct AliveResponse {
+  std::uint64_t requestId = 0;
+};
+struct DuplicateNotice {};
+// What a member has acknowledged as stored, and so can never lose (node/identity/identity.h).
+struct Watermark {
+  std::uint64_t identity = 0;
+  Term term = 0;
+  Index matchIndex = 0;  // with the leader of `term`; a later one may truncate that
+  Index commitIndex = 0;
+  Term commitTerm = 0;  // the term at commitIndex; 0: unknown
+};
+struct Watermarks {  // precedes the first Rpc of a connection, and is repeated when it changes
+  std::vector<Watermark> members = {};
+};
+struct RoomReport {  // precedes each DiskReport
+  std::uint64_t logRoom = 0;
+};
+struct StaleNotice {};      // the sender is below its watermark, and stops
+struct UnconfirmedDigest {  // in place of a Digest (node/state/provenance.h)
+  Digest ofCopy = {};
+};
+struct CommitNotice {  // from the leader of `term`; it gets no answer (commit_announcer.h)
+  Term term = 0;
+  Index index = 0;
+  Term termOfEntry = 0;
+
+  AppendEntries::Request asHeartbeatOf(ServerId leader) const {
+    return {.term = term,
+            .leaderId = leader,
+            .prevLogIndex = index,
+            .prevLogTerm = termOfEntry,
+            .leaderCommit = index};
+  }
+};
+struct NoticeRequest {};  // is repeated while clients wait at the sender
+
+// From version 7 on.
+// The sender's last entry at its start (node/identity/history_check.h). It follows the first
+// Watermarks of a connection, and the receiver sends no Rpc before it has come.
+struct FirstLogEnd {
+  Index index = 0;
+  Term term = 0;
+  Term currentTerm = 0;  // the sender's term at that time
+};
+struct AheadNotice {};     // from a leader: that entry is of a history which the cluster has left
+struct ProblemReport {     // precedes each StatusReport
+  std::uint32_t code = 0;  // Status::problemCode, as a number: a later release may know more
+};
+struct SyncReport {                // is sent on each new connection, and when it changes
+  std::uint64_t microseconds = 0;  // how long the sender's log takes for a write
+};
+
+// From version 8 on.
+struct CommitReport {  // precedes an InstallSnapshot of that term (node/identity/known_commits.h)
+  Term term = 0;
+  std::vector<wal::EntryId> entries = {};
+};
+struct FirstStore {  // see node/identity/founder_check.h
+  std::uint64_t hash = 0;
+  bool isSeed = false;
+  bool needsSnapshot = false;
+};
+struct HealthReport {  // about the sender's log; is sent when it changes, and is repeated
+  bool cannotWrite = false;
+  bool isStalled = false;
+  Index durableIndex = 0;
+  bool lacksEntries = false;
+};
+// For these three, see node/members/succession.h.
+struct Predecessor {  // a member of `cluster`, which the cluster `successor` retires
+  std::uint64_t successor = 0;
+  std::uint64_t cluster = 0;
+  std::uint64_t identity = 0;
+  std::string address = {};
+  ServerId survivor = 0;  // the member of `cluster` whose folder was recovered
+};
+struct Predecessors {  // goes to each new peer; also a stored format
+  std::vector<Predecessor> members = {};
+};
+struct RetireNotice {  // comes from a peer, or before any Hello
+  std::uint64_t cluster = 0;
+  std::uint64_t identity = 0;  // of any of its members
+  std::string successor = {};  // the address of a member
+  std::string proof = {};      // of the password; empty: it has none
+  std::uint64_t successorCluster = 0;
+  ServerId survivor = 0;
+};
+struct LeaseRequest {  // from the leader of `term` (node/elections/lease.h)
+  Term term = 0;
+  std::uint64_t sentAt = 0;  // in microseconds of its Host::bootTime()
+};
+struct LeaseGrant {  // the sender elects nobody for so long after the request has arrived
+  LeaseRequest request = {};
+  std::uint64_t microseconds = 0;
+};
+struct SnapshotRequest {  // to the leader of `term`: the sender cannot read that entry back
+  Term term = 0;
+  Index index = 0;
+};
+
+using Packet =
+    std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
+                 ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
+                 VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport, PromoteRequest,
+                 PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails, ProcessReport,
+                 AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice,
+                 UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest, FirstLogEnd,
+                 AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore, HealthReport,
+                 Predecessors, RetireNotice, LeaseRequest, LeaseGrant, SnapshotRequest>;
+
+}  // namespace raft::node
