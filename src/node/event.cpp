@@ -44,6 +44,7 @@ constexpr auto labels = std::to_array<Label>({
     {"memberReplaced", "membership"},
     {"functionIgnored", "start"},
     {"storeCopied", "start"},
+    {"storeNotCopied", "start"},
 });
 static_assert(labels.size() == std::variant_size_v<Event>);
 
@@ -181,6 +182,10 @@ std::string say(const StoreCopied& it) {
   return words(it.path, " is a backup of what the state machine's store had before this member ",
                "used it. If the cluster lacks that data, restore() it into a new directory and ",
                "store. Otherwise delete the file.");
+}
+std::string say(const StoreNotCopied& it) {
+  return words("The state machine's store may be overwritten, and no copy can be kept. ", it.cause,
+               " Give the class hasData(), so that a store with data of its own is safe.");
 }
 std::string say(const FunctionIgnored& it) {
   return words("The state machine has no public `", it.expected, "`, but something similar, which ",

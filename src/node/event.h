@@ -174,18 +174,23 @@ struct StoreCopied {
   std::string path = {};  // the backup file
 };
 
+// The member uses, and may overwrite, a store of which it could keep no backup. Its class has no
+// hasData(), so the member cannot tell whether the store is empty. Add that function.
+struct StoreNotCopied {
+  std::string cause = {};  // why the copy has failed
+};
+
 }  // namespace event
 
 // Any event. A later release may add types at the end, so give a visitor a default case.
-using Event =
-    std::variant<event::Started, event::Stopped, event::AwaitingAdmission,
-                 event::ConfigurationCommitted, event::LeaderElected, event::SnapshotSaved,
-                 event::SnapshotFetchStarted, event::SnapshotLoaded, event::DiskFailed,
-                 event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
-                 event::DialFailed, event::StrangerDisconnected, event::PeerRefused,
-                 event::AcceptFailed, event::StateDiverged, event::EntrySkipped, event::StatesAgree,
-                 event::VersionRaised, event::TimeSet, event::AlarmRaised, event::AlarmCleared,
-                 event::MemberReplaced, event::FunctionIgnored, event::StoreCopied>;
+using Event = std::variant<
+    event::Started, event::Stopped, event::AwaitingAdmission, event::ConfigurationCommitted,
+    event::LeaderElected, event::SnapshotSaved, event::SnapshotFetchStarted, event::SnapshotLoaded,
+    event::DiskFailed, event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
+    event::DialFailed, event::StrangerDisconnected, event::PeerRefused, event::AcceptFailed,
+    event::StateDiverged, event::EntrySkipped, event::StatesAgree, event::VersionRaised,
+    event::TimeSet, event::AlarmRaised, event::AlarmCleared, event::MemberReplaced,
+    event::FunctionIgnored, event::StoreCopied, event::StoreNotCopied>;
 
 // The event in English, as Options::log gets it.
 std::string sentenceOf(const Event& event);

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
+#include <iostream>
 #include <optional>
 #include <stdexcept>
 #include <thread>
@@ -273,6 +274,11 @@ class Trials {
   // Commands may delete all data again, and a class may look only in its constructor.
   void findData() {
     Subject subject(make_);
+    if (subject.machine().keepsState() && !subject.machine().hasData().has_value()) {
+      std::cerr << "raftlab: advice: give this class `bool hasData() const`. Without it, each new "
+                   "member copies its store, and may overwrite data that it cannot copy.\n";
+      return;
+    }
     const std::uint64_t emptyBytes = subject.save().left();
     bool hasGrown = false;
     while (subject.applied() < entries) {

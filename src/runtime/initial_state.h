@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "node/directory/directory.h"
 #include "node/state/snapshot_stream.h"
 #include "node/words.h"
 
@@ -16,7 +17,7 @@ class InitialState {
  public:
   // Requires a new machine.
   explicit InitialState(const machine::Machine& machine)
-      : prefix_(node::words("initial-", machine.knownVersion(), "-")) {
+      : prefix_(node::words(node::fileName(node::FileKind::Initial), machine.knownVersion(), "-")) {
     if (machine.keepsState()) return;
     try {
       const std::optional<std::uint64_t> digest = machine.digest();
@@ -29,7 +30,7 @@ class InitialState {
   }
 
   void noteIfFirst(wal::Folder& folder) const {
-    if (!name_.empty() && notedIn(folder).empty()) std::ignore = folder.create(name_);
+    if (!name_.empty() && notedIn(folder).empty()) std::ignore = node::setMarker(folder, name_);
   }
 
   // Returns the sentence of an alarm, or an empty one.

@@ -137,17 +137,17 @@ TEST_F(KeptState, NewMembersWhoseSaveThrowsServe) {
   EXPECT_EQ(shown(replicas.at(0).propose("a")), "a");
 }
 
-TEST_F(KeptState, AStoreWhoseSaveThrowsIsNotOverwrittenWithoutACopy) {
+TEST_F(KeptState, AClassWithoutHasDataWhoseSaveThrowsJoinsWithAWarning) {
   places[0].file.text = "old";
   start(one.options[0], 0);
-  places[1].file.text = "mine";
   places[1].isFull = true;
   one.options[1].join = {one.options[0].address};
-  EXPECT_THAT(shown(start(one.options[1], 1).propose("")), HasSubstr("no copy can be kept"));
-  replicas.erase(1);
-  EXPECT_EQ(places[1].file.text, "mine");
-  places[1].isFull = false;
+  const auto hasWarned = std::make_shared<std::atomic<bool>>();
+  one.options[1].onEvent = [hasWarned](const node::Event& event) {
+    if (std::holds_alternative<node::event::StoreNotCopied>(event)) *hasWarned = true;
+  };
   EXPECT_EQ(shown(start(one.options[1], 1).propose("+")), "old+");
+  EXPECT_TRUE(eventually([&] { return hasWarned->load(); }));
 }
 
 TEST_F(KeptState, AnExceptionFromSaveRaisesAnAlarmAndAnotherTry) {

@@ -7,8 +7,7 @@
 #include <string>
 #include <vector>
 
-#include <asio/steady_timer.hpp>
-
+#include "runtime/asio.h"
 #include "runtime/connection.h"
 
 namespace raft::runtime {

@@ -1,9 +1,8 @@
 // A service with its own sockets on a member's event loop, so that its calls to the member cross no
 // thread. The Redis server is one. The installed runtime does not offer this.
 #pragma once
-#include <asio/ts/netfwd.hpp>
-
 #include "node/service_settings.h"
+#include "runtime/asio_fwd.h"
 #include "runtime/certificates.h"
 #include "runtime/heap_trimmer.h"
 #include "runtime/member.h"

@@ -98,6 +98,8 @@ Result<> recoverFolder(const std::string& path, const node::GetMachine& machine,
     warnOfRecovery(options, why);
   Result<node::Survivor> survivor = loadSurvivor(**folder, made, {}, options.stopBefore);
   if (!survivor) return std::unexpected(survivor.error());
+  if (!survivor->whyUncopied.empty())
+    warnOfRecovery(options, node::sentenceOf(node::event::StoreNotCopied{survivor->whyUncopied}));
   const auto cluster =
       recoverSurvivor(**folder, std::move(*survivor), {}, options.retireOldCluster);
   if (!cluster) return std::unexpected(cluster.error());
@@ -145,13 +147,16 @@ Result<Restored> restoreBackup(const std::string& path, const Options& member,
   const auto folder = PosixFolder::open(member.data);
   if (!folder) return std::unexpected(folder.error());
   made.paths = missing;
+  const auto warn = [](const std::string& why) {
+    warnOfRecovery({}, node::sentenceOf(node::event::StoreNotCopied{why}));
+  };
   const Result<std::uint64_t> cluster =
       changeFolder(**folder, node::Marker::Restore, member.names.restore, [&] {
         return node::restoreAlone(
             **folder, machine,
             {*backup->blocks, path, member.address, randomSeed(), backup->header.version,
              member.names, sinceEpochOf<std::chrono::system_clock>(), randomSeed(),
-             hashOfBackup(backup->header)});
+             hashOfBackup(backup->header), warn});
       });
   if (!cluster) return std::unexpected(cluster.error());
   return Restored{backup->header, *cluster};

@@ -121,17 +121,6 @@ TEST(SnapshotFile, ALargeOneIsSyncedWhileItIsWritten) {
   EXPECT_EQ(folder.syncs(), 2U);
 }
 
-TEST(SnapshotFile, OnlyOtherSnapshotsAreRemoved) {
-  MemoryFolder folder;
-  for (const Index index : {6, 7, 8}) ASSERT_TRUE(save(folder, index, "a"));
-  folder.put("snapshot-0000000006.copy", "");
-  folder.put("snapshot-0000000007.saved.tmp", "");
-  ASSERT_TRUE(removeSnapshotsBefore(folder, 7));
-  EXPECT_EQ(folder.files().size(), 4U);
-  ASSERT_TRUE(keepOnlySnapshot(folder, 7));
-  EXPECT_THAT(folder.files(), ElementsAre(Key("snapshot-0000000006.copy"), Key(seventh)));
-}
-
 // A folder of one file that keeps only the header and the latest write after it.
 struct SparseFolder final : Folder {
   struct SparseFile final : File {

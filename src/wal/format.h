@@ -15,11 +15,8 @@
 namespace raft::wal {
 
 constexpr const char* memberFileName = "member";
-constexpr const char* reserveFileName = "reserve";          // nobody reads its bytes
-constexpr const char* unconfirmedFileName = "unconfirmed";  // empty; see node/state/provenance.h
-constexpr const char* movedFileName = "moved";              // empty; see node/identity/identity.h
-constexpr const char* addressesFileName = "addresses";      // see node/links/last_addresses.h
-constexpr const char* lockFileName = "lock";                // empty; see runtime/posix_folder.h
+constexpr const char* reserveFileName = "reserve";  // nobody reads its bytes
+constexpr const char* lockFileName = "lock";        // empty; see runtime/posix_folder.h
 constexpr std::string_view segmentPrefix = "log-";
 // A segment that a checkpoint has replaced. A follower, or the history, may need its entries.
 constexpr std::string_view retiredPrefix = "retired-";

@@ -105,11 +105,6 @@ Result<BlockLayout> readLayout(File& file, const std::string& path, Index index)
   return layout;
 }
 
-bool isSnapshotName(std::string_view name) {
-  if (name.ends_with(unfinishedSuffix)) name = name.substr(0, name.find('.'));
-  return numberInName(snapshotPrefix, name).has_value();
-}
-
 }  // namespace
 
 Result<std::unique_ptr<SnapshotWriter>> SnapshotWriter::create(Folder& folder, Index index,
@@ -130,47 +125,6 @@ Result<std::unique_ptr<BlockReader>> openSnapshot(Folder& folder, Index index) {
   if (!layout) return std::unexpected(layout.error());
   const auto seedOf = [index](std::uint64_t number) { return seedOfSnapshotBlock(index, number); };
   return std::make_unique<BlockReader>(std::move(*file), folder.pathOf(name), *layout, seedOf);
-}
-
-Result<> removeSnapshotsBefore(Folder& folder, Index index) {
-  return removeSnapshotsBefore(folder, index, {});
-}
-
-Result<> removeSnapshotsBefore(Folder& folder, Index index, std::span<const Index> except) {
-  const auto names = folder.list();
-  if (!names) return std::unexpected(names.error());
-  for (const std::string& name : *names) {
-    const Index its = numberInName(snapshotPrefix, name).value_or(index.value);
-    if (its >= index || std::ranges::count(except, its) != 0) continue;
-    if (Result<> removed = folder.remove(name); !removed) return removed;
-  }
-  return {};
-}
-
-Result<> removeUnfinishedSnapshots(Folder& folder) {
-  const auto names = folder.list();
-  if (!names) return std::unexpected(names.error());
-  for (const std::string& name : *names) {
-    if (!isSnapshotName(name) || !name.ends_with(unfinishedSuffix)) continue;
-    if (Result<> removed = folder.remove(name); !removed) return removed;
-  }
-  return {};
-}
-
-Result<> keepOnlySnapshot(Folder& folder, Index index) {
-  const Result<> removed = removeSnapshotsAfter(folder, index);
-  return removed ? removeSnapshotsBefore(folder, index) : removed;
-}
-
-Result<> removeSnapshotsAfter(Folder& folder, Index index) {
-  const auto names = folder.list();
-  if (!names) return std::unexpected(names.error());
-  for (const std::string& name : *names) {
-    const std::uint64_t its = numberInName(snapshotPrefix, name).value_or(UINT64_MAX);
-    if (!isSnapshotName(name) || its <= index.value) continue;
-    if (Result<> removed = folder.remove(name); !removed) return removed;
-  }
-  return {};
 }
 
 }  // namespace raft::wal

@@ -30,15 +30,4 @@ class SnapshotWriter {
 // Checks the header and the size of the file, and none of its blocks.
 Result<std::unique_ptr<BlockReader>> openSnapshot(Folder& folder, Index index);
 
-// Removes the finished snapshots with a lower index.
-Result<> removeSnapshotsBefore(Folder& folder, Index index);
-Result<> removeSnapshotsBefore(Folder& folder, Index index, std::span<const Index> except);
-// Call it when a member starts, before it writes: their room may be all that the disk has.
-Result<> removeUnfinishedSnapshots(Folder& folder);
-// Removes all other snapshots, finished or not. Call it when a member starts, after the first
-// Log::append(): until then, a crash may bring back a log that needs an older snapshot.
-Result<> keepOnlySnapshot(Folder& folder, Index index);
-// The same, but keeps the older finished ones.
-Result<> removeSnapshotsAfter(Folder& folder, Index index);
-
 }  // namespace raft::wal

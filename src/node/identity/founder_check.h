@@ -19,14 +19,14 @@ namespace raft::node {
 
 class FounderCheck {
  public:
-  FounderCheck(wal::Folder& folder, const machine::Machine& machine, const Roster& roster,
+  FounderCheck(const Directory& directory, const machine::Machine& machine, const Roster& roster,
                Links& links, Alarms& alarms)
-      : folder_(folder),
+      : folder_(directory.folder()),
         roster_(roster),
         links_(links),
         alarms_(alarms),
-        own_(machine.keepsState() ? firstStoreIn(folder) : std::nullopt),
-        isSeeded_(machine.keepsState() && hasRecord(folder, seededRecord)) {}
+        own_(machine.keepsState() ? firstStoreIn(directory) : std::nullopt),
+        isSeeded_(machine.keepsState() && directory.has(FileKind::StoreSeeded)) {}
 
   // Tells each new connection. Call it before any RPC is sent.
   void tick() {

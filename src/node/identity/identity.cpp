@@ -119,18 +119,12 @@ bool Identity::hasMajorityLostCommits() const {
          isMajority(peersBehind_ & links_.answering(), server_.configuration);
 }
 
-wal::Result<> Identity::markAsMoved(wal::Folder& folder) {
-  const auto file = folder.create(wal::movedFileName);
-  if (!file) return std::unexpected(file.error());
-  return {};
-}
-
 // If the removal fails, the member tries again after its next start.
 void Identity::confirmMove(const std::vector<MemberRecord>& table) {
   const MemberRecord* own = machine::find(table, roster_.self.id);
   if (!hasMoved_ || own == nullptr || own->address != roster_.self.address) return;
   hasMoved_ = false;
-  const auto work = [this] { std::ignore = folder_.remove(wal::movedFileName); };
+  const auto work = [this] { std::ignore = setMarker(folder_, FileKind::Moved, false); };
   host_.run(Worker::Transfer, work, [] {});
 }
 

@@ -7,28 +7,23 @@
 #pragma once
 #include <map>
 
-#include "node/alarms.h"
-#include "node/links/links.h"
-#include "node/storage/log_queue.h"
-#include "node/words.h"
-#include "wal/format.h"
+#include "node/storage/parts.h"
 
 namespace raft::node {
 
 class Identity {
  public:
-  Identity(Host& host, const Settings& settings, wal::Folder& folder, const Roster& roster,
-           const Server& server, Links& links, LogQueue& log, Alarms& alarms)
-      : host_(host),
-        settings_(settings),
-        folder_(folder),
-        roster_(roster),
-        server_(server),
-        links_(links),
-        log_(log),
-        alarms_(alarms),
-        saved_{roster},
-        hasMoved_(folder.openToRead(wal::movedFileName)) {}
+  explicit Identity(const NodeParts& parts)
+      : host_(parts.host),
+        settings_(parts.settings),
+        folder_(parts.folder),
+        roster_(parts.roster),
+        server_(parts.server),
+        links_(parts.links),
+        log_(parts.log),
+        alarms_(parts.alarms),
+        saved_{parts.roster},
+        hasMoved_(parts.atStart.has(FileKind::Moved)) {}
 
   // Writes a changed roster, before any later write of the server, and tells the peers.
   void saveIfChanged();
@@ -36,10 +31,6 @@ class Identity {
   void saveAgain() { log_.addMemberFile(saved_); }
   // `table` is the replicated one.
   void tick(const std::vector<MemberRecord>& table);
-
-  // A member at a new address may be a copy, until the replicated table has that address. A file
-  // remembers this across restarts; the next sync of the folder makes it durable.
-  static wal::Result<> markAsMoved(wal::Folder& folder);
 
   // Raises an alarm if the roster is beyond the replicated table, although that is a leader's and
   // has all commits. Call it with null at any other member. Without a leader, the alarm is raised
@@ -49,7 +40,8 @@ class Identity {
   // The number of replaced members that this process has reported.
   std::uint32_t replacements() const { return replacements_; }
 
-  // For Links::Callbacks.
+  // For Links::Callbacks. A member at a new address may be a copy, until the replicated table has
+  // that address.
   bool hasMoved() const { return hasMoved_; }
   Watermarks watermarks();
   void onDuplicateFound(const MemberRecord& duplicate);

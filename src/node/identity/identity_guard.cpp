@@ -6,8 +6,7 @@ namespace raft::node {
 
 IdentityGuard::IdentityGuard(const NodeParts& parts, const Persistent& atStart,
                              const std::vector<MemberRecord>& table, HistoryCheck::Read read)
-    : identity(parts.host, parts.settings, parts.folder, parts.roster, parts.server, parts.links,
-               parts.log, parts.alarms),
+    : identity(parts),
       history(parts.server, parts.links, atStart, std::move(read)),
       bootstrapper(parts.host, parts.settings, parts.roster, parts.server, parts.links,
                    parts.alarms),

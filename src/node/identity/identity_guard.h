@@ -58,7 +58,7 @@ class IdentityGuard {
   const NodeParts& node_;
   const std::vector<MemberRecord>& table_;
   KnownCommits commits_{node_.server, node_.links, node_.log};
-  FounderCheck founders_{node_.folder, node_.applier.state().machine(), node_.roster, node_.links,
+  FounderCheck founders_{node_.atStart, node_.applier.state().machine(), node_.roster, node_.links,
                          node_.alarms};
 };
 

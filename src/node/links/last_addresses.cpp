@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "node/directory/file_kinds.h"
 #include "node/limits.h"
 #include "node/words.h"
 #include "wal/format.h"
@@ -27,7 +28,7 @@ std::string withIp(const std::string& address, const std::string& ip) {
 LastAddresses::LastAddresses(Host& host, wal::Folder& folder, const Roster& roster)
     : host_(host), folder_(folder), roster_(roster) {
   const std::string text =
-      wal::readFile(folder, wal::addressesFileName, maxHelloBytes).value_or("");
+      wal::readFile(folder, fileName(FileKind::Addresses), maxHelloBytes).value_or("");
   for (const auto part : std::views::split(text, '\n')) {
     const std::string line(part.begin(), part.end());
     const std::size_t blank = line.find(' ');
@@ -81,9 +82,9 @@ void LastAddresses::save() {
     for (const std::string& numeric : seen) text += words(address, " ", numeric, "\n");
   }
   const auto work = [this, text] {
-    const auto file = wal::NewFile::create(folder_, wal::addressesFileName);
+    const auto file = wal::NewFile::create(folder_, fileName(FileKind::Addresses));
     if (file && (*file)->file().write(0, text))
-      std::ignore = (*file)->publish(wal::addressesFileName);
+      std::ignore = (*file)->publish(fileName(FileKind::Addresses));
   };
   host_.run(Worker::Transfer, work, [this] {
     isSaving_ = false;

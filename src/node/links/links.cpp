@@ -39,8 +39,8 @@ void appendRpc(const Envelope& envelope, std::uint8_t codec, std::string& out) {
 
 }  // namespace
 
-Links::Links(Host& host, wal::Folder& folder, const Settings& settings, Roster& roster,
-             MachineVersion knownVersion, std::uint64_t seed, Callbacks callbacks)
+Links::Links(Host& host, wal::Folder& folder, Succession succession, const Settings& settings,
+             Roster& roster, MachineVersion knownVersion, std::uint64_t seed, Callbacks callbacks)
     : host_(host),
       settings_(settings),
       roster_(roster),
@@ -50,7 +50,7 @@ Links::Links(Host& host, wal::Folder& folder, const Settings& settings, Roster& 
       process_{hashOf(host.nonce()), roster.starts, hashOfAddresses(settings.bootstrap),
                host.serviceSettings.bootstrapsFromBackup, settings.fingerprint},
       lastAddresses_(host, folder, roster),
-      succession_(host, folder, roster) {}
+      succession_(std::move(succession)) {}
 
 void Links::append(Link& link, const Packet& packet) { appendPacket(packet, link.out); }
 

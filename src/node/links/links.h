@@ -42,8 +42,8 @@ class Links {
     ProcessReport process;
   };
 
-  Links(Host& host, wal::Folder& folder, const Settings& settings, Roster& roster,
-        MachineVersion knownVersion, std::uint64_t seed, Callbacks callbacks);
+  Links(Host& host, wal::Folder& folder, Succession succession, const Settings& settings,
+        Roster& roster, MachineVersion knownVersion, std::uint64_t seed, Callbacks callbacks);
 
   LinkId accept();
   void receive(LinkId id, std::string_view bytes, const Deliver& deliver);

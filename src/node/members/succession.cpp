@@ -14,9 +14,6 @@ namespace raft::node {
 
 namespace {
 
-// An empty file. The id of a cluster follows.
-constexpr std::string_view copyPrefix = "copied-to-";
-
 // Probes tell the identities of removed members to strangers, so those prove nothing.
 bool hasSecretIdentity(const std::vector<MemberRecord>& members, std::uint64_t identity) {
   return identity != 0 && std::ranges::any_of(members, [&](const MemberRecord& each) {
@@ -37,32 +34,33 @@ Predecessors retiredBy(std::uint64_t cluster, Predecessors all) {
 
 }  // namespace
 
-Predecessors readPredecessors(wal::Folder& folder, std::uint64_t cluster) {
-  if (!isRecoveredCluster(cluster)) return {};
-  auto bytes = wal::readFile(folder, predecessorsFileName);
+wal::Result<Predecessors> readPredecessors(const Directory& directory, std::uint64_t cluster) {
+  if (!isRecoveredCluster(cluster) || !directory.has(FileKind::Predecessors)) return {};
+  auto bytes = wal::readFile(directory.folder(), fileName(FileKind::Predecessors));
+  if (!bytes && bytes.error().code != wal::Error::Code::Damaged)
+    return std::unexpected(bytes.error());
   if (!bytes || !wal::hasChecksum(*bytes, 0)) return {};
   bytes->resize(bytes->size() - wal::wordBytes);
   return retiredBy(cluster, wire::valueOf<Predecessors>(*bytes).value_or(Predecessors()));
 }
 
 wal::Result<> writePredecessors(wal::Folder& folder, const Predecessors& predecessors) {
-  if (predecessors.members.empty()) return folder.remove(predecessorsFileName);
+  if (predecessors.members.empty()) return folder.remove(fileName(FileKind::Predecessors));
   std::string bytes;
   wire::Writer{bytes, UINT8_MAX}.put(predecessors);
-  const auto created = wal::NewFile::create(folder, predecessorsFileName);
+  const auto created = wal::NewFile::create(folder, fileName(FileKind::Predecessors));
   if (!created) return std::unexpected(created.error());
   const wal::Result<> written = (*created)->file().write(0, wal::withChecksum(bytes, 0));
-  return written ? (*created)->publish(predecessorsFileName) : written;
+  return written ? (*created)->publish(fileName(FileKind::Predecessors)) : written;
 }
 
-Succession::Succession(Host& host, wal::Folder& folder, const Roster& roster)
+Succession::Succession(Host& host, const Directory& directory, const Roster& roster,
+                       Predecessors predecessors)
     : host_(host),
-      folder_(folder),
+      folder_(directory.folder()),
       roster_(roster),
-      predecessors_(readPredecessors(folder, roster.cluster)) {
-  for (const std::string& name : folder.list().value_or(std::vector<std::string>())) {
-    if (name.starts_with(copyPrefix)) copies_.insert(name);
-  }
+      predecessors_(std::move(predecessors)) {
+  for (const std::string& name : directory.namesOf(FileKind::CopiedTo)) copies_.insert(name);
 }
 
 std::set<std::string> Succession::addressesToProbe() const {
@@ -108,12 +106,10 @@ bool Succession::namesOwnCluster(const RetireNotice& notice) const {
 
 // After a failure, the next notice writes the file again.
 bool Succession::isFromCopy(const RetireNotice& notice, const ServerSet& running) {
-  const std::string name = words(copyPrefix, notice.successorCluster);
+  const std::string name = words(fileName(FileKind::CopiedTo), notice.successorCluster);
   if (!running.contains(notice.survivor) && !copies_.contains(name)) return false;
   copies_.insert(name);
-  const auto work = [this, name] {
-    if (!folder_.openToRead(name) && folder_.create(name)) std::ignore = folder_.sync();
-  };
+  const auto work = [this, name] { std::ignore = setMarker(folder_, name); };
   host_.run(Worker::Transfer, work, [] {});
   return true;
 }

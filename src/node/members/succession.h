@@ -9,24 +9,23 @@
 #include <set>
 #include <string>
 
+#include "node/directory/directory.h"
 #include "node/host.h"
 #include "node/members/roster.h"
 #include "wal/folder.h"
 
 namespace raft::node {
 
-// It holds Predecessors (raft/wire.h), and their checksum.
-constexpr const char* predecessorsFileName = "predecessors";
-
+// The file holds Predecessors (raft/wire.h), and their checksum.
 // Those that `cluster` retires. None if the file is missing or damaged: the peers send them again.
-Predecessors readPredecessors(wal::Folder& folder, std::uint64_t cluster);
+wal::Result<Predecessors> readPredecessors(const Directory& directory, std::uint64_t cluster);
 // Replaces the file durably and atomically. It removes the file if there are none.
 wal::Result<> writePredecessors(wal::Folder& folder, const Predecessors& predecessors);
 
 class Succession {
  public:
-  // Reads its files.
-  Succession(Host& host, wal::Folder& folder, const Roster& roster);
+  Succession(Host& host, const Directory& directory, const Roster& roster,
+             Predecessors predecessors);
 
   // These are for a member of the successor.
   const Predecessors& predecessors() const { return predecessors_; }

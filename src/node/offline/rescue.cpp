@@ -5,12 +5,14 @@
 #include <tuple>
 #include <utility>
 
+#include "node/directory/file_kinds.h"
+#include "node/directory/obsolete_files.h"
 #include "node/offline/rollback.h"
 #include "node/offline/salvage.h"
 #include "node/state/resume.h"
 #include "node/state/snapshot_stream.h"
+#include "node/state/store_copy.h"
 #include "node/state/store_files.h"
-#include "node/state/store_guard.h"
 #include "node/words.h"
 #include "raft/evicted.h"
 #include "raft/random.h"
@@ -119,7 +121,8 @@ wal::Result<> setDamageAside(wal::Folder& folder, const Survivor& survivor, Inde
     if (snapshot <= survivor.last && !wal::numberInName(wal::segmentPrefix, name) &&
         wal::numberInName(wal::retiredPrefix, name) < retired)
       continue;
-    if (auto moved = rollback.rename(name, words(damagedPrefix, recovery, "-", name)); !moved)
+    if (auto moved = rollback.rename(name, words(fileName(FileKind::Damaged), recovery, "-", name));
+        !moved)
       return moved;
   }
   return folder.sync();
@@ -144,7 +147,7 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
   const bool commitsFirst = survivor.needsCommit || survivor.needsNoCopy;
   const bool marksFirst = commitsFirst || survivor.damage;
 
-  wal::Result<> result = wal::removeUnfinishedSnapshots(folder);
+  wal::Result<> result = removeObsolete(folder, {.unfinished = false});
   auto room = holdRoom(folder, "room-for-member", smallFileBytes);
   if (!room) return std::unexpected(room.error());
   if (result && marksFirst) result = writeRosterFile(folder, marked);
@@ -158,10 +161,11 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
   rollback.dismiss();
   room->reset();
   // The old cluster's history does not lead to the new one, whose segments may get its numbers.
-  result = wal::removeNumbersBelow(folder, wal::retiredPrefix, UINT64_MAX);
+  result = removeObsolete(folder, {.firstRetired = UINT64_MAX});
   if (result) result = writeRosterFile(folder, {roster});
   if (!result) return std::unexpected(result.error());
-  std::ignore = wal::keepOnlySnapshot(folder, mark.index);  // a start does it again
+  // A start does this again.
+  std::ignore = removeObsolete(folder, {.firstSnapshot = mark.index, .lastSnapshot = mark.index});
   if (!commitsFirst) survivor.state.commit(mark);
   return roster.cluster;
 }
@@ -174,9 +178,10 @@ wal::Result<std::optional<RosterFile>> memberWithoutData(wal::Folder& folder,
   if (!names) return std::unexpected(names.error());
   std::erase(*names, "lost+found");  // the folder may be a disk of its own
   std::erase(*names, "member.tmp");
-  std::erase(*names, "reserve");
-  std::erase(*names, "lock");
-  std::erase_if(*names, isStoreCopy);
+  std::erase_if(*names, [](const std::string& name) {
+    const FileRules* rules = rulesOf(name);
+    return rules != nullptr && !rules->barsRestore;
+  });
   if (names->empty()) return std::nullopt;
   std::optional<RosterFile> file = readRosterFile(folder).value_or(std::nullopt);
   if (file && (file->marker == Marker::Restore || file->roster.self.id == ServerId{0})) return file;
@@ -190,10 +195,11 @@ wal::Result<std::optional<RosterFile>> memberWithoutData(wal::Folder& folder,
 // A restore is an order to replace the store, so other data is copied, and not refused.
 wal::Result<> guardRestore(wal::Folder& folder, const machine::Machine& machine,
                            const Restore& restore) {
+  if (!machine.keepsState() || (machine.storedMark() == Mark() && machine.hasData() == false))
+    return {};
   const auto save = [&](SnapshotSink& sink) { machine::saveAlone(machine, sink); };
-  return guardStore(
-      folder, machine,
-      {.isKnown = [&] { return savesExactly(save, restore.backup); }, .isCopyEnough = true});
+  if (savesExactly(save, restore.backup).value_or(false)) return {};  // loadBackup() reports damage
+  return copyStore(folder, machine, restore.onUncopied);
 }
 
 wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore, Rollback& rollback) {

@@ -11,6 +11,7 @@
 
 #include "machine/replicated.h"
 #include "node/members/stored.h"
+#include "node/state/store_copy.h"
 #include "wal/snapshot_file.h"
 
 namespace raft::node {
@@ -24,7 +25,8 @@ struct Survivor {
   std::optional<wal::Error> damage = {};       // why the log may lack entries
   bool needsNoCopy = state.machine().syncs();  // the new snapshot is a bare header
   bool needsCommit = false;                    // the machine has changes that its store lacks
-  std::uint64_t copyBytes = 0;  // about the size of a copy of the store after that commit
+  std::uint64_t copyBytes = 0;   // about the size of a copy of the store after that commit
+  std::string whyUncopied = {};  // see copyStore()
 };
 
 // Changes nothing in the folder, but for the copy of guardStore(). Refuses damage, a member without
@@ -55,6 +57,7 @@ struct Restore {
   // The identity is a secret. The cluster's id is none, and tells of `seed`.
   std::uint64_t identitySeed = seed;
   std::uint32_t backupHash = 0;  // for backupHashOf()
+  OnUncopied onUncopied = [](const std::string&) {};
 };
 
 // Makes a new machine, once the folder is known to be empty: that may create its files there.

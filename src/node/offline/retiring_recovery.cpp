@@ -19,7 +19,11 @@ wal::Result<std::uint64_t> recoverAndRetire(wal::Folder& folder, Survivor surviv
               "Nothing was changed. Leave that option out, and keep the old members stopped.")));
   }
   const std::uint64_t successor = recoveredClusterOf(old, seed);
-  const Predecessors before = readPredecessors(folder, old);
+  const auto directory = Directory::list(folder);
+  const auto read =
+      directory ? readPredecessors(*directory, old) : std::unexpected(directory.error());
+  if (!read) return std::unexpected(read.error());
+  const Predecessors& before = *read;
   Predecessors both = before;
   for (const Predecessor& each : before.members)
     both.members.push_back({successor, each.cluster, each.identity, each.address, each.survivor});

@@ -8,9 +8,6 @@
 
 namespace raft::node {
 
-// Begins the name of a file that a recovery has set aside. No member reads or removes it.
-constexpr std::string_view damagedPrefix = "damaged-";
-
 struct SalvagedLog {
   std::unique_ptr<wal::Folder> view;  // the log's folder, which lists no unusable segment
   wal::Log log;                       // the records before the damage; there may be none

@@ -6,8 +6,8 @@
 #include "node/offline/salvage.h"
 #include "node/state/resume.h"
 #include "node/state/snapshot_stream.h"
+#include "node/state/store_copy.h"
 #include "node/state/store_files.h"
-#include "node/state/store_guard.h"
 #include "node/words.h"
 #include "wal/format.h"
 
@@ -99,20 +99,17 @@ std::uint64_t sizeOfSave(const machine::ReplicatedState& state) {
 
 // A store is measured before it gets the entries, because save() needs a commit after them, which
 // cannot be taken back.
-wal::Result<> applyEntries(wal::Folder& folder, Survivor& survivor, const Log& log) {
+wal::Result<> applyEntries(const Directory& directory, Survivor& survivor, const Log& log) {
+  wal::Folder& folder = directory.folder();
   const Mark stored = survivor.state.storedMark();
-  if (stored == Mark() && log.baseIndex() == Index{0}) {  // resume() guards only a load
-    if (wal::Result<> same = checkSeed(folder, survivor.state.machine()); !same) return same;
-    const auto isKnown = [&] { return isFirstStore(folder, survivor.state.machine()); };
-    if (auto allowed = guardStore(folder, survivor.state.machine(), {isKnown}); !allowed)
-      return allowed;
-  }
+  const Occasion recovery{
+      .onUncopied = [&](const std::string& why) { survivor.whyUncopied = why; }};
   const wal::Result<Resumed> resumed =
-      resume(folder, survivor.roster, log, survivor.log.index(), survivor.state);
+      resume(directory, survivor.roster, log, survivor.log.index(), survivor.state, recovery);
   if (!resumed) return std::unexpected(resumed.error());
   if (survivor.state.isDoubtful) return std::unexpected(doubtfulLoad());
   const bool isReloaded =
-      hasFailedSync(folder, survivor.state.machine()) && !resumed->isStoreInDoubt;
+      hasFailedSync(directory, survivor.state.machine()) && !resumed->isStoreInDoubt;
   const bool isKept = stored == resumed->applied && !isReloaded;
   survivor.needsCommit =
       survivor.state.machine().keepsState() && (!isKept || stored.index != survivor.last);
@@ -156,7 +153,9 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   Survivor survivor{stored->roster, std::move(read->view), std::move(read->log),
                     machine::ReplicatedState(machine)};
   survivor.damage = read->damage;
-  if (hasFailedSync(folder, machine)) survivor.needsNoCopy = false;
+  const wal::Result<Directory> directory = Directory::list(folder);
+  if (!directory) return std::unexpected(directory.error());
+  if (hasFailedSync(*directory, machine)) survivor.needsNoCopy = false;
   Log log = survivor.log.state().log;
   wal::Result<> result;
   if (survivor.damage || stored->marker == Marker::Recovery)
@@ -167,7 +166,7 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
     return std::unexpected(words(folder.pathOf(""), " has no entries, so it has nothing to keep."));
   }
   result = isStoreAhead(survivor, log) ? trustStore(folder, survivor, log, machine)
-                                       : applyEntries(folder, survivor, log);
+                                       : applyEntries(*directory, survivor, log);
   if (result && orphan) result = completeRoster(folder, survivor);
   if (!result) return std::unexpected(result.error());
   return survivor;

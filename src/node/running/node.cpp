@@ -43,6 +43,7 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
     : settings_(std::move(settings)),
       host_(host),
       folder_(folder),
+      atStart_(std::move(recovered.directory)),
       logFolder_(std::move(recovered.logFolder)),
       snapshotFolder_(folder, wal::ReservedFolder::Use::Snapshots,
                       settings_.reserveBytes / reserveStepDivisor),
@@ -50,8 +51,8 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
       roster_(std::move(recovered.roster)),
       table_(recovered.state.members()),
       durable_(recovered.log.state()),
-      links_(host, folder, settings_, roster_, recovered.state.machine().knownVersion(),
-             random_.next(),
+      links_(host, folder, Succession(host, atStart_, roster_, std::move(recovered.predecessors)),
+             settings_, roster_, recovered.state.machine().knownVersion(), random_.next(),
              {.watermarks = [this] { return guard_.identity.watermarks(); },
               .firstLogEnd = [this] { return guard_.history.firstLogEnd(); },
               .duplicateFound =

@@ -4,12 +4,14 @@
 // of its start. So a missing log is either a first start that crashed, or a loss.
 #include <utility>
 
+#include "node/directory/obsolete_files.h"
 #include "node/limits.h"
 #include "node/members/stored.h"
 #include "node/running/running_node.h"
 #include "node/state/first_state.h"
 #include "node/state/resume.h"
-#include "node/state/store_guard.h"
+#include "node/state/store_copy.h"
+#include "node/state/store_files.h"
 #include "wal/format.h"
 
 namespace raft::node {
@@ -88,40 +90,51 @@ Result<Recovered> recover(const Settings& settings, std::uint64_t seed, wal::Fol
       readLog(*logFolder, *roster, settings.segmentBytes, wal::ShortSegments::Refuse,
               wal::OnDamage::Refuse, windowBytes);
   if (!log) return cannotRead(withHintAtSalvage(log.error(), settings.names), settings.names);
-  Recovered recovered{std::move(logFolder),
-                      std::move(*roster),
-                      std::move(*log),
-                      machine::ReplicatedState(machine),
-                      {},
-                      hasNewAddress};
-  const wal::Result<bool> brings =
-      bringsFirstState(folder, settings, recovered.log.state(), recovered.state, recovered.roster);
-  if (!brings) return notDone(codeOf(brings.error()), brings.error().message);
-  recovered.bringsFirstState = *brings;
-  if (*brings) return recovered;
-  const auto resumed = resume(folder, recovered.roster, recovered.log.state().log,
-                              recovered.log.index(), recovered.state);
+  wal::Result<Directory> directory = Directory::list(folder);
+  if (!directory) return cannotRead(directory.error(), settings.names);
+  wal::Result<Predecessors> predecessors = readPredecessors(*directory, roster->cluster);
+  if (!predecessors) return cannotRead(predecessors.error(), settings.names);
+  return Recovered{std::move(logFolder),
+                   std::move(*roster),
+                   std::move(*log),
+                   machine::ReplicatedState(machine),
+                   {},
+                   hasNewAddress,
+                   std::move(*directory),
+                   std::move(*predecessors)};
+}
+
+OnUncopied warningAt(Host& host) {
+  return [&host](const std::string& why) { host.report(event::StoreNotCopied{why}); };
+}
+
+Result<> resumeStore(const Settings& settings, Host& host, Recovered& it) {
+  const Persistent& stored = it.log.state();
+  const bool isNewFounder = it.roster.founders != 0 && stored.currentTerm == Term{0};
+  const auto resumed = resume(it.directory, it.roster, stored.log, it.log.index(), it.state,
+                              {&settings, isNewFounder, host.diskUsage(), warningAt(host)});
   if (!resumed) {
     const Error error{.message = resumed.error().message, .code = codeOf(resumed.error())};
     return notDone(error.code, withRemedy(error, settings.names).text);
   }
-  recovered.resumed = *resumed;
-  return recovered;
+  it.resumed = *resumed;
+  if (resumed->isFirstState && it.roster.founders > 1 && it.state.storedMark() == Mark())
+    it.roster.cluster = clusterWithData(settings, it.state);
+  return {};
 }
 
 // Files that an operator has just copied here may be in the page cache alone. Log::reopen() sees to
 // the log. Only its snapshot is worth a refusal: the member can serve without the rest.
 wal::Result<> syncKeptFiles(wal::Folder& folder, Index snapshot) {
-  const auto names = folder.list();
-  if (!names) return std::unexpected(names.error());
-  for (const std::string& name : *names) {
-    const auto index = wal::numberInName(wal::snapshotPrefix, name);
-    if (!index && !wal::numberInName(wal::retiredPrefix, name) && !isStoreCopy(name) &&
-        name != predecessorsFileName && name != wal::addressesFileName)
-      continue;
-    const auto file = folder.openToRead(name);
-    wal::Result<> synced = file ? (*file)->sync() : std::unexpected(file.error());
-    if (!synced && index == snapshot.value) return synced;
+  const wal::Result<Directory> directory = Directory::list(folder);  // with the newly retired
+  if (!directory) return std::unexpected(directory.error());
+  for (const FileRules& rules : fileTable()) {
+    if (rules.sync != FileRules::Sync::AtStart) continue;
+    for (const std::string& name : directory->namesOf(rules.kind)) {
+      const auto file = folder.openToRead(name);
+      wal::Result<> synced = file ? (*file)->sync() : std::unexpected(file.error());
+      if (!synced && wal::numberInName(wal::snapshotPrefix, name) == snapshot.value) return synced;
+    }
   }
   return {};
 }
@@ -131,13 +144,13 @@ wal::Result<> syncKeptFiles(wal::Folder& folder, Index snapshot) {
 wal::Result<> persistStart(Recovered& recovered, Duration wallTime, bool keepsHistory) {
   wal::Folder& folder = *recovered.logFolder;
   Roster& roster = recovered.roster;
-  wal::Result<> result = wal::removeUnfinishedSnapshots(folder);
+  // Their room may be all that the disk has.
+  wal::Result<> result =
+      removeObsolete(folder, {.firstRetired = keepsHistory ? 0 : UINT64_MAX, .unfinished = false});
   const Index snapshot = recovered.log.state().snapshot.lastIncludedIndex;
   if (keepsHistory) recovered.log.enableRetiring();
-  if (result && !keepsHistory)
-    result = wal::removeNumbersBelow(folder, wal::retiredPrefix, UINT64_MAX);
   if (result && roster.starts == 0) result = writeRosterFile(folder, {roster});
-  if (result && recovered.hasNewAddress) result = Identity::markAsMoved(folder);
+  if (result && recovered.hasNewAddress) result = recovered.directory.setMarker(FileKind::Moved);
   if (result) result = recovered.log.reopen();
   if (result) result = syncKeptFiles(folder, snapshot);
   // With a mere count, a restored folder would repeat a session, and take its replies for its own.
@@ -145,16 +158,17 @@ wal::Result<> persistStart(Recovered& recovered, Duration wallTime, bool keepsHi
   roster.starts = std::max<std::uint64_t>(roster.starts, milliseconds) + 1;
   if (result) result = writeRosterFile(folder, {roster});
   if (!result) return result;
-  return (keepsHistory ? wal::removeSnapshotsAfter : wal::keepOnlySnapshot)(folder, snapshot);
+  return removeObsolete(
+      folder, {.firstSnapshot = keepsHistory ? Index{0} : snapshot, .lastSnapshot = snapshot});
 }
 
 // Spares each snapshot that the log on the disk may name.
 wal::Result<> removeHistory(wal::Folder& folder, std::uint64_t identity) {
-  wal::Result<> removed = wal::removeNumbersBelow(folder, wal::retiredPrefix, UINT64_MAX);
+  wal::Result<> removed = removeObsolete(folder, {.firstRetired = UINT64_MAX});
   if (removed) removed = folder.sync();
   const auto logs = wal::listGenerations(folder, identity);
   if (!removed || !logs || logs->empty()) return removed;
-  return wal::removeSnapshotsBefore(folder, logs->front().base.index);
+  return removeObsolete(folder, {.firstSnapshot = logs->front().base.index});
 }
 
 // On a full disk, the history gives way.
@@ -166,6 +180,27 @@ wal::Result<> persistStart(Recovered& recovered, Host& host) {
   return persistStart(recovered, host.wallTime(), false);
 }
 
+// Requires that the member file is durable.
+wal::Result<> beginStore(const Settings& settings, Host& host, Recovered& it) {
+  if (!it.state.machine().keepsState()) return {};
+  if (!it.log.state().snapshot.exists()) {
+    wal::Result<> adopted =
+        adoptStore(it.directory, it.state, it.resumed.isFirstState, warningAt(host));
+    if (!adopted) return adopted;
+  }
+  const wal::Result<Directory> now = Directory::list(it.directory.folder());  // with new copies
+  if (!now) return std::unexpected(now.error());
+  for (const std::string& name : now->namesOf(FileKind::StoreCopy))
+    host.report(event::StoreCopied{now->folder().pathOf(name)});
+  if (it.resumed.isFirstState) {
+    const auto saved = saveFirstState(it.directory, settings, it.roster, it.log, it.state);
+    if (!saved) return std::unexpected(saved.error());
+    it.resumed = *saved;
+  }
+  if (it.resumed.applied.index != Index{0}) it.state.commit(it.resumed.applied);  // after a load
+  return {};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Node>> Node::open(const Settings& settings, std::uint64_t seed, Host& host,
@@ -175,25 +210,12 @@ Result<std::unique_ptr<Node>> Node::open(const Settings& settings, std::uint64_t
       host.serviceSettings.keepsWholeLog ? UINT64_MAX : host.budgets().unappliedBytes;
   Result<Recovered> recovered = recover(settings, seed, folder, machine, windowBytes);
   if (!recovered) return std::unexpected(recovered.error());
+  if (const Result<> resumed = resumeStore(settings, host, *recovered); !resumed)
+    return std::unexpected(resumed.error());
   Lease::recordPromises(settings, recovered->roster);
-  if (const wal::Result<> begun = persistStart(*recovered, host); !begun) {
-    return notDone(codeOf(begun.error()), begun.error().message);
-  }
-  if (!recovered->log.state().snapshot.exists()) {
-    const wal::Result<> adopted = adoptStore(folder, recovered->state, recovered->bringsFirstState);
-    if (!adopted) return notDone(codeOf(adopted.error()), adopted.error().message);
-  }
-  if (machine.keepsState()) {
-    for (const std::string& path : storeCopiesIn(folder)) host.report(event::StoreCopied{path});
-  }
-  if (recovered->bringsFirstState) {
-    const wal::Result<Resumed> saved =
-        saveFirstState(folder, settings, recovered->roster, recovered->log, recovered->state);
-    if (!saved) return notDone(codeOf(saved.error()), saved.error().message);
-    recovered->resumed = *saved;
-  }
-  if (const Mark& applied = recovered->resumed.applied; applied.index != Index{0})
-    recovered->state.commit(applied);  // the machine may have loaded the snapshot
+  wal::Result<> begun = persistStart(*recovered, host);
+  if (begun) writeStore(folder, machine, [&] { begun = beginStore(settings, host, *recovered); });
+  if (!begun) return notDone(codeOf(begun.error()), begun.error().message);
   return std::make_unique<RunningNode>(settings, seed, host, folder, std::move(*recovered));
 }
 

@@ -34,7 +34,8 @@ struct Recovered {
   machine::ReplicatedState state;
   Resumed resumed;
   bool hasNewAddress;
-  bool bringsFirstState = false;
+  Directory directory;
+  Predecessors predecessors;
 };
 
 class RunningNode final : public Node {
@@ -141,6 +142,7 @@ class RunningNode final : public Node {
   const Settings settings_;
   Host& host_;
   wal::Folder& folder_;
+  const Directory atStart_;
   std::unique_ptr<wal::ReservedFolder> logFolder_;
   wal::ReservedFolder snapshotFolder_;
   Random random_;
@@ -158,6 +160,7 @@ class RunningNode final : public Node {
   const NodeParts parts_{host_,
                          settings_,
                          folder_,
+                         atStart_,
                          roster_,
                          server_,
                          links_,

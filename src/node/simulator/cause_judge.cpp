@@ -7,7 +7,12 @@ namespace raft::node::simulator {
 namespace {
 
 // To notice a dead connection, to dial again, and to elect a leader.
-constexpr Duration timeToSettle = 6s;
+Duration timeToSettle(const Cluster& cluster) {
+  Duration timeout = Settings().electionTimeout;
+  for (const SimulatedMember& it : cluster.members)
+    timeout = std::max(timeout, it.settings.electionTimeout);
+  return 20 * timeout;
+}
 
 // An idle member pings once in its own election timeout, which may exceed a peer's patience.
 bool hasRarePings(const Cluster& cluster, const SimulatedMember& listener) {
@@ -21,7 +26,7 @@ bool hasRarePings(const Cluster& cluster, const SimulatedMember& listener) {
 
 bool CauseJudge::isCalmSince(Time time) const {
   const std::optional<Time> last = timeline_.disturbedUntil();
-  return (!last || *last + timeToSettle < time) &&
+  return (!last || *last + timeToSettle(cluster_) < time) &&
          std::ranges::all_of(cluster_.members, &SimulatedMember::isUp);
 }
 
@@ -43,7 +48,8 @@ CauseJudge::Given& CauseJudge::look(const SimulatedMember& member) {
 
 // Another fault may keep a member from noticing one.
 bool CauseJudge::isRecent(std::optional<Time> time) const {
-  return time && std::max(time, timeline_.disturbedUntil()) >= timeline_.now() - timeToSettle;
+  return time &&
+         std::max(time, timeline_.disturbedUntil()) >= timeline_.now() - timeToSettle(cluster_);
 }
 
 std::optional<Time> CauseJudge::latest(std::optional<Time> Given::* cause) {
@@ -99,7 +105,7 @@ void CauseJudge::beforeStart(SimulatedMember& member) { look(member); }
 
 void CauseJudge::beforeTurn(const SimulatedMember& member) {
   const bool mayLoad = look(member).fetch || member.store.hasFailedSync || hasMixUp_;
-  if (judgesRewrites && member.store.syncs && member.store.rewrites != 0 && !mayLoad)
+  if (member.store.syncs && member.store.rewrites != 0 && !mayLoad)
     timeline_.fail(member.name() + " rewrites its store, although no sync has failed");
 }
 
@@ -113,6 +119,11 @@ void CauseJudge::reported(const SimulatedMember& member, const Event& event) {
   const bool isNeedless =
       alarm != nullptr ? !hasCause(member, alarm->code)
                        : std::holds_alternative<event::StoreCopied>(event) && !mayHaveOtherData;
+  const bool mayLackCopy =
+      member.store.failsToSaveEmpty || member.store.saveStamp != 0 || given.fullDisk;
+  if (std::holds_alternative<event::StoreNotCopied>(event) && !mayLackCopy &&
+      !member.folder.isPowerCut())
+    timeline_.fail(member.name() + " warns without cause: " + sentenceOf(event));
   if (isNeedless && !member.folder.isPowerCut())
     timeline_.fail(member.name() + " reports without cause: " + sentenceOf(event));
 }

@@ -33,10 +33,6 @@ class CauseJudge final : public Judge {
   void reported(const SimulatedMember& member, const Event& event) override;
   void failed(const SimulatedMember& member, const Error& error, bool isLate) override;
 
-  // The node rewrites a store after any crash around its sync, so this goes with the row of that
-  // open fault.
-  bool judgesRewrites = false;
-
  private:
   // What has happened to a member.
   struct Given {

@@ -1,6 +1,7 @@
 // Damage to the memory and the files of running members, on the simulator.
 #include <algorithm>
 
+#include "node/directory/file_kinds.h"
 #include "node/simulator/known_failures.h"
 #include "wal/format.h"
 
@@ -58,7 +59,7 @@ TEST_F(Damage, AConfirmedCopyHasAVote) {
   leaveBehind(copy);
   restart(copy);
   timeline.run(10s);
-  EXPECT_EQ(fileOf(copy, wal::unconfirmedFileName), "");
+  EXPECT_EQ(fileOf(copy, fileName(FileKind::Unconfirmed)), "");
   wrong.contents.flaw = 1;
   ASSERT_TRUE(write(leader()));
   EXPECT_TRUE(eventually([&] { return wrong.knowsItIsWrong(); }));

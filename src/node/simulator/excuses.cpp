@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "node/directory/file_kinds.h"
 #include "node/offline/inspection.h"
 #include "wal/format.h"
 
@@ -11,6 +12,15 @@ namespace {
 
 bool quotesAnyOf(const std::string& message, const std::set<std::string>& causes) {
   return std::ranges::any_of(causes, [&](const auto& cause) { return message.contains(cause); });
+}
+
+// A start needs no hint, no history and no copy of a store, and only tries to sync them.
+bool isAboutSpareFile(const SimulatedMember& member, const std::string& failure) {
+  using enum FileKind;
+  const auto isNamed = [&](FileKind kind) { return failure.contains("/" + fileName(kind)); };
+  const Index needed = member.status().snapshotIndex;
+  return std::ranges::any_of(std::array{Addresses, Retired, StoreCopy, Snapshot}, isNamed) &&
+         !failure.contains(wal::numberedName(wal::snapshotPrefix, needed.value));
 }
 
 }  // namespace
@@ -65,7 +75,7 @@ void Excuses::beforeStart(SimulatedMember& member) {
 void Excuses::afterStart(const SimulatedMember& member, const Result<>& started) {
   if (!member.isChecked) return;
   for (const std::string& failure : member.folder.failedReads()) {
-    if (failure.contains(wal::addressesFileName)) continue;  // that file holds only hints
+    if (isAboutSpareFile(member, failure)) continue;
     ++timeline_.counters["starts that cannot read"];
     if (started) timeline_.fail(member.name() + " starts, and ignores an error: " + failure);
   }

@@ -50,6 +50,7 @@ void Faults::endFaults() {
 void Faults::endFaultsOf(SimulatedMember& member) {
   member.cancelCrash();
   member.hasLongTurns = false;
+  member.syncTime = {};  // with small budgets, the backlog would outlast the deadline
   // A member that is not admitted yet may know only outdated addresses. A restart gives it new
   // ones.
   const bool asks = !member.settings.join.empty() && member.status().id == ServerId{0};

@@ -110,9 +110,8 @@ void Nemesis::flipBitIn(SimulatedMember& member, std::string_view prefix) {
 
 // A start reads the most, and no memory can replace what it finds damaged.
 void Nemesis::harmStart(SimulatedMember& member) {
-  member.folder.failNextLookup(UINT64_MAX);  // in a start, that is a row of its own
   if (isOver() || !timeline_.oneIn(5)) return;
-  if (timeline_.oneIn(2) && swarm_.strikes("failed open in a start")) return failLookupAt(member);
+  if (swarm_.has("failed open or listing") && timeline_.oneIn(2)) return failLookupAt(member);
   if (swarm_.has("failed read") && timeline_.oneIn(2)) return failReadAt(member);
   if (swarm_.has("flipped bit")) flipBitIn(member, timeline_.oneOf(storedKinds));
 }

@@ -4,6 +4,7 @@
 // So the members that are left must be a majority.
 #include <algorithm>
 
+#include "node/directory/file_kinds.h"
 #include "node/simulator/faults.h"
 #include "wal/format.h"
 
@@ -128,7 +129,7 @@ void Faults::emptyStrandedFounders() {
 // With `bootstrap`, no operator has to act, unless the cluster has not recorded the member's move.
 // The cluster then admits the successor as a further member.
 void Faults::restartEmpty(SimulatedMember& old) {
-  const bool isMoving = old.folder.files().contains(wal::movedFileName);
+  const bool isMoving = old.folder.files().contains(fileName(FileKind::Moved));
   lose(old);
   old.isChecked = false;
   SimulatedMember& successor = cluster_.newMember();

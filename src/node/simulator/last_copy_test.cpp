@@ -1,13 +1,17 @@
 // A store that may be the last copy of its data.
 #include "node/offline/rescue.h"
 #include "node/simulator/members_fixture.h"
-#include "node/state/store_guard.h"
+#include "node/state/store_copy.h"
 #include "wal/backup_file.h"
 
 namespace raft::node::simulator::last_copy_test {
 namespace {
 
 using testing::HasSubstr;
+
+std::vector<std::string> storeCopiesIn(wal::Folder& folder) {
+  return Directory::list(folder).value().namesOf(FileKind::StoreCopy);
+}
 
 class LastCopy : public Members {
  protected:
@@ -40,7 +44,7 @@ class LastCopy : public Members {
   template <class M = OnDisk<Store>>
   wal::Result<std::uint64_t> restoreCopy(wal::Folder& folder, StoreFile& store) {
     const std::string path = storeCopiesIn(first.folder).at(0);
-    const auto backup = wal::openBackup(first.folder, path.substr(path.rfind('/') + 1)).value();
+    const auto backup = wal::openBackup(first.folder, path).value();
     Contents open;
     machine::MachineOf<M> machine([&] { return M(1, open, {}, store); });
     return restoreAlone(folder, [&]() -> auto& { return machine; },
@@ -106,16 +110,60 @@ TEST_F(LastCopy, ALoadThatAnEarlierReleaseLeftInterruptedStarts) {
 }
 
 TEST_F(LastCopy, CopiesHaveABoundAndNeedRoom) {
-  found({.tellsOfData = false});
-  EXPECT_FALSE(first.hasReported("different stores"));
+  found({});
+  const std::string foreign = Mark{1, 1, 1}.bytes();
   first.folder.setCapacity(30'000);
-  EXPECT_THAT(startWith({.ballastBytes = 50'000}), HasSubstr("no copy can be kept"));
+  EXPECT_THAT(startWith({.ballastBytes = 50'000, .mark = foreign}),
+              HasSubstr("no copy can be kept"));
   first.folder.setCapacity(UINT64_MAX);
-  for (std::uint64_t data = 1; data < maxStoreCopies; ++data)
-    ASSERT_EQ(startWith({.firstState = data}), "");
-  EXPECT_THAT(startWith({.firstState = 99}), HasSubstr("must be moved away"));
-  EXPECT_EQ(startWith({.firstState = 1}), "");
+  for (std::uint64_t data = 1; data <= maxStoreCopies; ++data)
+    ASSERT_EQ(startWith({.firstState = data, .mark = foreign}), "");
+  EXPECT_THAT(startWith({.firstState = 99, .mark = foreign}), HasSubstr("must be moved away"));
+  EXPECT_EQ(startWith({.firstState = 1, .mark = foreign}), "");
   EXPECT_EQ(copies(), maxStoreCopies);
+}
+
+TEST_F(LastCopy, AClassWhoseBytesNeverRepeatAlwaysStartsWithAWipedStore) {
+  found({.tellsOfData = false, .saveStamp = 100});
+  for (int i = 0; i < 12; ++i) ASSERT_EQ(startWith({}), "");
+  EXPECT_EQ(copies(), maxStoreCopies);
+  EXPECT_TRUE(first.hasReported("Give the class hasData()"));
+  EXPECT_FALSE(first.hasReported("different stores"));
+}
+
+TEST_F(LastCopy, AClassThatCannotSaveAnEmptyStoreRestores) {
+  found({.tellsOfData = false});
+  wal::MemoryFolder folder;
+  StoreFile store{.failsToSaveEmpty = true};
+  EXPECT_TRUE(restoreCopy<WithoutHasData<Store>>(folder, store));
+}
+
+TEST_F(LastCopy, AKillInASyncCostsNoCopy) {
+  found({.syncs = true});
+  ASSERT_TRUE(write(first));
+  first.killIn(StoreCall::Sync);
+  first.snapshot(5s);
+  ASSERT_TRUE(stops(first));
+  ASSERT_TRUE(first.start());
+  timeline.run(3s);
+  EXPECT_TRUE(write(first));
+  EXPECT_EQ(first.store.loads, 0U);
+}
+
+TEST_F(LastCopy, WithoutRoomForALoadWholeSnapshotsKeepTheData) {
+  found({.commits = {{.ballastBytes = 50'000}}, .syncs = true});
+  failSync();
+  first.folder.setCapacity(150'000);
+  for (int i = 0; i < 2; ++i) {
+    ASSERT_TRUE(first.start());
+    EXPECT_TRUE(write(first));
+    EXPECT_TRUE(cluster.await(first.snapshot(5s)));
+    first.crash(Crash::Kill);
+  }
+  EXPECT_EQ(first.store.loads, 0U);
+  first.crash(Crash::PowerCut);
+  ASSERT_TRUE(first.start());
+  EXPECT_TRUE(read(first));
 }
 
 TEST_F(LastCopy, FoundersOfAnOlderClassThatDifferRaiseAnAlarmAndTheCopyRestores) {

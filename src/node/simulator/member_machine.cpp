@@ -59,14 +59,14 @@ std::unique_ptr<machine::Machine> SimulatedMember::newMachine() {
   return timeline_.oneIn(2) ? newMachineOf<Store>() : newMachineOf<FreezingStore>();
 }
 
-// The process ends at once, so it cannot record the failure.
 bool SimulatedMember::survives(const std::function<void()>& work) {
   const bool mayFail = store.failsNextSync;
   const std::string why = machine::failureOf(work);
   if (why.empty()) return true;
   if (!mayFail || store.failsNextSync) timeline_.fail(name() + " stops without cause: " + why);
   timeline_.note(name() + ": " + why);
-  crash(Crash::Kill);
+  // No program can record a failure if it is killed at once, so such a crash empties the cache.
+  crash(folder.isPowerCut() ? Crash::PowerCut : Crash::Kill);
   return false;
 }
 

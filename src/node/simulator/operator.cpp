@@ -276,6 +276,7 @@ void Operator::putBack(Volume& volume) {
 void Operator::wipe(Volume& volume) {
   stop(volume);
   timeline_.note(volume.member.name() + " is wiped");
+  std::ignore = volume.member.folder.sync();  // so that no removed file returns
   for (const auto& [name, bytes] : volume.member.folder.files()) volume.member.folder.erase(name);
   volume.member.store.commits = {{.firstState = cluster_.checks.firstState}};
   volume.lineage = {volume.lineage.side};

@@ -160,14 +160,17 @@ bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) {
              return it.cluster == one.cluster && it.id == one.id && it.directory != one.directory;
            });
   };
-  // A member with `bootstrap` replaces the one whose address it has got.
+  // A member with `bootstrap` replaces the one whose address it has got, also a founder that has
+  // yet to start.
   const auto hasSharedAddress = [&](const Process& own) {
     const auto isSelf = [&](const Process& it) {
       return it.cluster == process.cluster && it.id == process.id;
     };
     return isSelf(own) && std::ranges::any_of(processes_, [&](const Process& other) {
              return other.settings.address == own.settings.address && !isSelf(other) &&
-                    !other.settings.bootstrap.empty() && other.startedAt >= own.startedAt;
+                    !other.settings.bootstrap.empty() &&
+                    (other.startedAt >= own.startedAt ||
+                     (!own.settings.cluster.empty() && other.cluster == own.cluster));
            });
   };
   if (code == Error::Code::Stale && process.hasRetired) return true;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "node/directory/obsolete_files.h"
 #include "node/offline/rescue.h"
 #include "node/offline/rollback.h"
 #include "node/state/resume.h"
@@ -91,7 +92,8 @@ class RecoveryTrial {
     const auto log = readLog(folder_, file.roster, Settings().segmentBytes);
     if (!log) return std::unexpected(log.error());
     machine::ReplicatedState state(newMachine());
-    return resume(folder_, file.roster, log->state().log, log->index(), state);
+    return resume(Directory::list(folder_).value(), file.roster, log->state().log, log->index(),
+                  state, {&member_.settings});
   }
   void cutPower() {
     folder_.crash();
@@ -114,7 +116,8 @@ class RecoveryTrial {
   // A clean stop leaves no entries. The store gets some of the new ones.
   bool addEntries() {
     // A member writes no entry before its start has removed these.
-    if (!require(wal::removeUnfinishedSnapshots(folder_), "cannot be prepared")) return false;
+    if (!require(removeObsolete(folder_, {.unfinished = false}), "cannot be prepared"))
+      return false;
     const Roster roster = rosterFile().roster;
     oldCluster_ = roster.cluster;
     wal::Result<wal::Log> log = readLog(folder_, roster, 700);

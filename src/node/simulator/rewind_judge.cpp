@@ -44,7 +44,9 @@ void RewindJudge::stepped(const SimulatedMember& member, const Effects& effects,
   Progress& progress = members_[member.number()];
   // A snapshot may stand for entries that the member has never had, or has failed to write.
   const Index base = server.log.baseIndex();
-  if (effects.more->restore || (base > progress.stored && !member.folder.failedWrites().empty()))
+  const bool hasFailed =
+      !member.folder.failedWrites().empty() || !member.folder.failedReads().empty();
+  if (effects.more->restore || (base > progress.stored && hasFailed))
     progress.excused = std::max(progress.excused, base);
   progress.known = std::max(progress.known, server.commitIndex);
   progress.stored = std::max(progress.stored, std::min(server.commitIndex, server.durableIndex));

@@ -41,6 +41,8 @@ const Row Rows::settings_[] = {
   {"stores on disk",           { 40,  30,  30, 100,  25,   0}, setting::stores},
   {"loads without a mark",     { 40,  30,  30,  50,  30,   0}, setting::unmarkedLoads, onDisk},
   {"no hasData",               { 25,  30,  30,  20,  30,   0}, setting::noHasData, onDisk},
+  {"no save while empty",      { 50,  50,  50,  50,  50,   0}, setting::noEmptySave, "no hasData"},
+  {"save with a stamp",        { 50,  50,  50,  50,  50,   0}, setting::stampedSave, "no hasData"},
   {"seeded stores",            { 20,  30,  30,  15,  30,   0}, setting::seededStores, onDisk},
   {"founders with data",       { 50,   0,  30,  50,  30,   0}, setting::foundersWithData, onDisk},
   // The server's limits and clients.
@@ -55,9 +57,6 @@ const Row Rows::settings_[] = {
   {"message workload",         {  0,   0,   0,   0,   0,  50}},
   {"bulk workload",            {  0,   0,   0,   0,   0,  50}},
   {"user workload",            {  0,   0,   0,   0,   0,  50}},
-  // The node fails these: the tests OpenFault.* show how.
-  {"no save while empty",      {  0,   0,   0,   0,   0,   0}, setting::noEmptySave},
-  {"save with a stamp",        {  0,   0,   0,   0,   0,   0}, setting::stampedSave},
 };
 
 const Row Rows::faults_[] = {
@@ -121,6 +120,7 @@ const Row Rows::faults_[] = {
   // These need the simulator's state machines.
   {"early expiry",             { 50,   0,   0,   0,   0,   0}, &Faults::expireCalls},
   {"kill in a store",          { 60,  40,   0,  40,   0,   0}, &Nemesis::killInStore, onDisk},
+  {"kill in a sync",           { 40,  30,   0,  40,   0,   0}, &Nemesis::killInSync, onDisk},
   {"failed sync of a store",   { 50,   0,   0,  80,   0,   0}, &Nemesis::failStoreSync, onDisk},
   {"foreign store",            {  0,   0,   0,  80,   0,   0}},
   {"long apply",               { 50,   0,   0,   0,   0,   0}, &Faults::applyLong},
@@ -160,10 +160,8 @@ const Row Rows::faults_[] = {
   {"reverted volume",          {  0,  13,   0,   0,   0,   0}, &Operator::revertOneVolume},
   {"cloned majority",          {  0,   6,   0,   0,   0,   0}, &Operator::cloneMajority},
   {"lost site",                {  0,   6,   0,   0,   0,   0}, &Operator::loseSite},
-  // The node fails these: the tests OpenFault.* show how.
-  {"kill in a sync",           {  0,   0,   0,   0,   0,   0}, &Nemesis::killInSync},
+  // The node fails this: the test OpenFault.* shows how.
   {"drill",                    {  0,   0,   0,   0,   0,   0}, &Operator::drill},
-  {"failed open in a start",   {  0,   0,   0,   0,   0,   0}},
 };
 // clang-format on
 

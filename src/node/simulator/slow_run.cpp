@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "node/directory/file_kinds.h"
 #include "node/simulator/environment.h"
 #include "node/simulator/run.h"
 #include "node/simulator/swarm.h"
@@ -225,7 +226,7 @@ class SlowRun {
     await([&] { return std::ranges::all_of(cluster_.members, isLinked); }, patience(),
           "not all members are connected");
     const auto hasStoredAll = [this](const SimulatedMember& member) {
-      const std::string text = member.folder.files()[wal::addressesFileName];
+      const std::string text = member.folder.files()[fileName(FileKind::Addresses)];
       return std::ranges::all_of(cluster_.members, [&](const SimulatedMember& other) {
         return &other == &member || text.contains(other.ip + ":");
       });

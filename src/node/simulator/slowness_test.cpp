@@ -1,6 +1,7 @@
 // Slow disks, slow links and late names, with default timers. slow_run.cpp draws them at random.
 #include <gmock/gmock.h>
 
+#include "node/directory/file_kinds.h"
 #include "node/limits.h"
 #include "node/simulator/environment.h"
 #include "node/simulator/fixture.h"
@@ -237,7 +238,7 @@ TEST_F(Slowness, WrongLastAddressesDoNoHarm) {
   startIn({});
   for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
   SimulatedMember& first = cluster.members[0];
-  first.folder.put(wal::addressesFileName,
+  first.folder.put(fileName(FileKind::Addresses),
                    "host2:8000 10.0.0.1:8000\nhost3:8000 10.0.0.2:8000\n\xff \n\nhost");
   ASSERT_TRUE(first.start());
   timeline.run(5s);

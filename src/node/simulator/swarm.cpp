@@ -48,7 +48,6 @@ Swarm::Swarm(Cluster& its, std::uint64_t seed, Profile profile) : cluster(its), 
   }
   cluster.timeline.note(words("seed ", seed));
   cluster.timeline.note("its rows: " + names);
-  causes.judgesRewrites = has("kill in a sync");
   cluster.onNewMember = [this](SimulatedMember& member) { equip(member); };
   for (SimulatedMember& member : cluster.members) equip(member);
 }

@@ -7,6 +7,7 @@
 
 #include <gmock/gmock.h>
 
+#include "node/directory/file_kinds.h"
 #include "node/simulator/seeds.h"
 
 namespace raft::node::simulator::swarm_test {
@@ -21,6 +22,7 @@ struct Checklist final : Judge {
     for (int code = 0; code <= UINT8_MAX; ++code)
       lacking.emplace(alarmNameOf(static_cast<Error::Code>(code)));
     lacking.erase("other");
+    for (const FileRules& rules : fileTable()) lacking.insert(fileName(rules.kind));
   }
 
   void sent(const SimulatedMember&, const Packet& packet) override {
@@ -35,21 +37,18 @@ struct Checklist final : Judge {
       lacking.erase(name.substr(0, name.find_first_of("0123456789")));
   }
 
-  // The runtime writes `lock` and `initial-*`, and the server `cpu-*`. Only recovery_checks.cpp
-  // makes `damaged-*`, in a copy that never starts.
-  std::set<std::string> lacking = {
-      "member",         "log-",         "retired-",      "snapshot-",
-      "reserve",        "unconfirmed",  "moved",         "addresses",
-      "predecessors",   "copied-to-",   "store-syncing", "store-seeded",
-      "store-uncopied", "store-marked", "store-first-",  "store-copy-"};
+  std::set<std::string> lacking = {};
   std::set<std::size_t> packets = {};
 };
 
 TEST(Seeded, RunsContainEachKindOfPacketAlarmAndFile) {
   Checklist list;
   list.lacking.erase("certificateInvalid");  // the runtime raises it
-  list.lacking.erase("stateNotFresh");       // only the row "save with a stamp" leads to it
-  list.lacking.erase("store-uncopied");      // only "no save while empty" does
+  list.lacking.erase("stateNotFresh");       // founders with different data have no single history
+  // The runtime and the server write the first three. Only recovery_checks.cpp makes the last, in
+  // a copy that never starts.
+  using enum FileKind;
+  for (const FileKind kind : {Lock, Initial, Cpu, Damaged}) list.lacking.erase(fileName(kind));
   Swarm::guest = &list;
   for (std::uint64_t seed = 1; seed <= 250 && !list.lacking.empty(); ++seed) {
     for (const Runner run : {runSeed, runOperator, runSlowly, runWithStores, runWithLeases})
@@ -79,27 +78,8 @@ TEST(Rows, GiveEachSettingARunWithEachFaultOrAReason) {
 
 // Once such a fault is fixed, its test fails. Give its row weights then, and delete the test.
 
-TEST(OpenFault, AKillInASyncCostsARewriteOfTheStore) {
-  EXPECT_TRUE(findsWith(runWithStores, {"kill in a sync"}, "rewrites its store"));
-}
-
-TEST(OpenFault, AClassThatCannotSaveAnEmptyStoreIsRefused) {
-  EXPECT_TRUE(
-      findsWith(runWithStores, {"no hasData", "no save while empty"}, "no copy can be kept"));
-}
-
-TEST(OpenFault, EqualFoundersWhoseSavesDifferRaiseAnAlarm) {
-  EXPECT_TRUE(
-      findsWith(runWithStores, {"no hasData", "save with a stamp"}, "began with different stores"));
-}
-
 TEST(OpenFault, ADrillRetiresProduction) {
   EXPECT_TRUE(findsWith(runOperator, {"drill"}, "a drill stops production"));
-}
-
-TEST(OpenFault, AMarkerThatCannotBeOpenedCountsAsAbsent) {
-  EXPECT_TRUE(findsWith(runWithStores, {"seeded stores", "bootstrap", "failed open in a start"},
-                        "ignores an error: Cannot use m2/store-seeded"));
 }
 
 }  // namespace

@@ -107,9 +107,12 @@ class Applier {
     Duration time = {};
   };
 
+  void applyBatch();
   void applyNext();
   void clearQueue();
-  bool reliesOnSync() const { return state_.machine().syncs() && !mayLackStore_; }
+  bool reliesOnSync() const {
+    return state_.machine().syncs() && !mayLackStore_ && !isStoreInDoubt_;
+  }
   bool hasUnusedCopy() const;
   bool isLogLong() const;
   bool isCatchingUp() const;
@@ -118,6 +121,8 @@ class Applier {
   void onSaveFailed(const wal::Error& error);
   void save();
   void sync();
+  bool isRewriteDue() const;
+  void watchSync();
   void rewriteStore();
   bool hasCurrentCopy() const;
   using SaveJob = std::function<wal::Result<std::uint64_t>()>;
@@ -163,6 +168,7 @@ class Applier {
   std::uint64_t roomForLog_ = UINT64_MAX;
   Duration lastSaveTook_ = {};
   Time saveNotBefore_ = {};
+  Time syncHangsAt_ = Time::max();
   Time syncNotBefore_ = {};
   Time copyNeededUntil_ = {};
   Index catchUpTo_ = 0;

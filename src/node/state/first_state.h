@@ -11,21 +11,18 @@
 
 namespace raft::node {
 
-// Whether this start must call saveFirstState() in place of resume(). Refuses a store whose data
-// the log would be applied to, unless that may be the seed of all members (founder_check.h).
-// Several founders get a cluster id that depends on their data, so that
-// those with different stores never meet. It writes nothing.
-wal::Result<bool> bringsFirstState(wal::Folder& folder, const Settings& settings,
-                                   const Persistent& stored, const machine::ReplicatedState& state,
-                                   Roster& roster);
+Mark firstMarkOf(const Roster& roster);
+bool maySaveBytes(const machine::ReplicatedState& state);
+// The id of a cluster whose several founders bring data. Those with different stores never meet.
+std::uint64_t clusterWithData(const Settings& settings, const machine::ReplicatedState& state);
 
 // Call it in each start whose log has no snapshot, before any commit. Keeps a copy of what the
 // store may have and the cluster lacks, and records how the store began.
-wal::Result<> adoptStore(wal::Folder& folder, const machine::ReplicatedState& state,
-                         bool isFirstState);
+wal::Result<> adoptStore(Directory& directory, const machine::ReplicatedState& state,
+                         bool isFirstState, const OnUncopied& onUncopied);
 
 // Requires that the member file is durable. After a crash, the next start repeats it.
-wal::Result<Resumed> saveFirstState(wal::Folder& folder, const Settings& settings,
+wal::Result<Resumed> saveFirstState(const Directory& directory, const Settings& settings,
                                     const Roster& roster, wal::Log& log,
                                     machine::ReplicatedState& state);
 

@@ -12,7 +12,7 @@ namespace raft::node {
 
 class Provenance {
  public:
-  Provenance(Host& host, wal::Folder& folder);
+  Provenance(Host& host, wal::Folder& folder, bool isMarked);
 
   // Call it before the job that finishes the fetched snapshot is queued.
   void onFetching(Index snapshot) { copiedAt_ = snapshot; }

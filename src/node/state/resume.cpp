@@ -2,9 +2,11 @@
 
 #include <utility>
 
+#include "node/state/first_state.h"
 #include "node/state/snapshot_stream.h"
+#include "node/state/store_copy.h"
 #include "node/state/store_files.h"
-#include "node/state/store_guard.h"
+#include "node/state/store_start.h"
 #include "node/words.h"
 #include "raft/random.h"
 
@@ -12,22 +14,68 @@ namespace raft::node {
 
 namespace {
 
-std::unexpected<wal::Error> storeDoesNotFit(const wal::Folder& folder, std::string_view why) {
-  return std::unexpected(wal::Error(wal::Error::Code::Refused,
-                                    words(folder.pathOf(""), ": the state machine's store ", why)));
+StoreFacts::Mark placeOf(const Mark& mark, const Roster& roster, const Log& log) {
+  using enum StoreFacts::Mark;
+  if (mark == Mark()) return None;
+  if (mark.directory != markOf(roster, 0, 0).directory) return Foreign;
+  if (mark.index < log.baseIndex()) return Behind;
+  return log.matches(mark.index, mark.term) ? InLog : Beyond;
 }
 
-// Requires that the state has the header of that snapshot.
-wal::Result<std::uint64_t> overwriteStore(wal::Folder& folder, Index snapshot,
-                                          machine::ReplicatedState& state, bool isOwnData) {
-  const auto isKnown = [&] {
-    if (isOwnData) return true;
-    const auto reader = wal::openSnapshot(folder, snapshot);
-    return reader && savesExactly([&](SnapshotSink& sink) { state.save(sink); }, **reader);
+// All but those of the snapshot. Its header sets the version, and the first store was saved under
+// version 1.
+StoreFacts factsOf(const Directory& directory, const Roster& roster, const Log& log,
+                   const machine::ReplicatedState& state, const Occasion& occasion) {
+  const machine::Machine& machine = state.machine();
+  const Mark mark = state.storedMark();
+  const bool isUnmarked = machine.keepsState() && mark == Mark();
+  const std::optional<std::uint64_t> first = firstStoreIn(directory);
+  return {.keepsState = machine.keepsState(),
+          .syncs = machine.syncs(),
+          .mark = placeOf(mark, roster, log),
+          .hasFoundersMark = mark == firstMarkOf(roster),
+          .hasData = isUnmarked ? machine.hasData() : std::nullopt,
+          .savesBytes = [&state] { return maySaveBytes(state); },
+          .isFirst = isUnmarked && first && first != hashOfNoData && first == hashOfStore(machine),
+          .snapshotIndex = log.baseIndex(),
+          .markIndex = mark.index,
+          .hasEntries = log.lastIndex() != Index{0},
+          .knowsFirst = first.has_value(),
+          .isSeeded = directory.has(FileKind::StoreSeeded),
+          .mayHaveUnmarkedLoad = !directory.has(FileKind::StoreMarked),
+          .isRecovery = occasion.start == nullptr,
+          .newFounders = occasion.isNewFounder ? roster.founders : 0,
+          .listsFounders =
+              occasion.start != nullptr && occasion.start->cluster.size() == roster.founders};
+}
+
+// Reads the header of the snapshot, if there is one, into the state and `resumed`.
+wal::Result<StoreVerdict::Action> decide(wal::Folder& folder, StoreFacts facts,
+                                         machine::ReplicatedState& state, const Occasion& occasion,
+                                         Resumed& resumed) {
+  if (facts.snapshotIndex != Index{0}) {
+    const auto size = readSnapshot(folder, facts.snapshotIndex, state, SnapshotPart::Header);
+    if (!size) return std::unexpected(size.error());
+    resumed.snapshotBytes = *size;
+    resumed.isSnapshotWhole = !state.hasReadBareHeader;
+    facts.snapshot =
+        resumed.isSnapshotWhole ? StoreFacts::Snapshot::Whole : StoreFacts::Snapshot::Bare;
+    facts.mustRewrite = resumed.isStoreInDoubt && hasRoomToRewrite(occasion.disk, *size);
+  }
+  wal::Result<bool> isEqual = false;
+  facts.equalsSnapshot = [&] {
+    const auto reader = wal::openSnapshot(folder, facts.snapshotIndex);
+    const auto save = [&](SnapshotSink& sink) { state.save(sink); };
+    isEqual = reader ? savesExactly(save, **reader) : std::unexpected(reader.error());
+    return isEqual.value_or(false);
   };
-  const auto allowed = guardStore(folder, state.machine(), {isKnown, mayHaveUnmarkedLoad(folder)});
-  if (!allowed) return std::unexpected(allowed.error());
-  return readSnapshot(folder, snapshot, state);
+  const StoreVerdict verdict =
+      judgeStore(facts, occasion.start != nullptr ? occasion.start->names : OptionNames());
+  if (!isEqual) return std::unexpected(isEqual.error());
+  if (verdict.action != StoreVerdict::Action::Refuse) return verdict.action;
+  return std::unexpected(
+      wal::Error(wal::Error::Code::Refused,
+                 words(folder.pathOf(""), ": the state machine's store ", verdict.why)));
 }
 
 }  // namespace
@@ -37,41 +85,28 @@ Mark markOf(const Roster& roster, Index index, Term term) {
   return {index, term, (hashWith(1, roster.self.identity) >> 32) + 1};
 }
 
-wal::Result<Resumed> resume(wal::Folder& folder, const Roster& roster, const Log& log,
-                            const wal::EntryIndex& places, machine::ReplicatedState& state) {
-  const Mark stored = state.storedMark();
+wal::Result<Resumed> resume(const Directory& directory, const Roster& roster, const Log& log,
+                            const wal::EntryIndex& places, machine::ReplicatedState& state,
+                            const Occasion& occasion) {
+  using enum StoreVerdict::Action;
+  wal::Folder& folder = directory.folder();
   Resumed resumed{markOf(roster, log.baseIndex(), log.baseTerm())};
-  const bool isOwn = stored.directory == resumed.applied.directory;
-  resumed.isStoreInDoubt = hasFailedSync(folder, state.machine());
-  bool isKept = isOwn && stored.index >= log.baseIndex();
-  // The machine gets only entries that this log has synced, and a committed one never leaves it.
-  if (isKept && !log.matches(stored.index, stored.term)) {
-    return storeDoesNotFit(
-        folder,
-        words("has entry ", stored.index,
-              ", which the log lacks. So this "
-              "data directory is a stale copy. Put the right one back, or replace the member."));
+  resumed.isStoreInDoubt = hasFailedSync(directory, state.machine());
+  const auto action =
+      decide(folder, factsOf(directory, roster, log, state, occasion), state, occasion, resumed);
+  if (!action) return std::unexpected(action.error());
+  resumed.isFirstState = *action == Found;
+  if (*action == CopyAndLoad || *action == CopyAndBegin) {
+    const wal::Result<> copied = copyStore(folder, state.machine(), occasion.onUncopied);
+    if (!copied) return std::unexpected(copied.error());
   }
-  if (log.baseIndex() != Index{0}) {
-    // A header sets the version, and the first store was saved under version 1.
-    const bool isFirst = stored == Mark() && isFirstStore(folder, state.machine());
-    auto size = readSnapshot(folder, log.baseIndex(), state, SnapshotPart::Header);
-    if (state.hasReadBareHeader && !isKept) {
-      return storeDoesNotFit(folder, words("lacks the entries up to ", log.baseIndex(), ", which ",
-                                           "it had synced, and the data directory has no copy. ",
-                                           "Put the right store back, or replace the member."));
-    }
-    resumed.isSnapshotWhole = !state.hasReadBareHeader;
-    if (resumed.isSnapshotWhole && std::exchange(resumed.isStoreInDoubt, false)) isKept = false;
-    if (size && !isKept) size = overwriteStore(folder, log.baseIndex(), state, isOwn || isFirst);
-    if (!size) return std::unexpected(size.error());
-    resumed.snapshotBytes = *size;
-  } else if (!isOwn && stored != Mark()) {
-    return storeDoesNotFit(folder,
-                           "belongs to another data directory. Start the member with that "
-                           "directory, or move the store away.");
+  if (*action == CopyAndLoad || *action == Load) {
+    const auto loaded = readSnapshot(folder, log.baseIndex(), state);
+    if (!loaded) return std::unexpected(loaded.error());
+    resumed.isStoreInDoubt = false;
   }
-  if (!isKept) return resumed;
+  if (*action != Resume) return resumed;
+  const Mark stored = state.storedMark();
   state.skipUpTo(stored.index);
   const wal::Result<std::uint64_t> bytes =
       replay(folder, log, places, log.baseIndex(), stored.index, state);

@@ -3,7 +3,9 @@
 #include <cstdint>
 
 #include "machine/replicated.h"
+#include "node/host.h"
 #include "node/members/roster.h"
+#include "node/state/store_copy.h"
 #include "raft/log.h"
 #include "wal/entry_index.h"
 #include "wal/folder.h"
@@ -16,16 +18,25 @@ struct Resumed {
   std::uint64_t logBytes = 0;    // the size of the entries from the snapshot to `applied`
   bool isSnapshotWhole = false;  // false for a bare header
   bool isStoreInDoubt = false;   // a sync has failed, and no load has written the store anew
+  bool isFirstState = false;     // the start must call saveFirstState()
+};
+
+// Who resumes.
+struct Occasion {
+  const Settings* start = nullptr;  // null in a recovery
+  bool isNewFounder = false;
+  DiskUsage disk = {};
+  OnUncopied onUncopied = [](const std::string&) {};
 };
 
 // The mark of that entry at this member.
 Mark markOf(const Roster& roster, Index index, Term term);
 
-// Loads the log's snapshot. A machine that has stored that much or more keeps its state, and only
-// the sessions, the time, the version and the members are replayed. Refuses a store that does not
-// fit the log, or that guardStore() refuses. It commits nothing.
-wal::Result<Resumed> resume(wal::Folder& folder, const Roster& roster, const Log& log,
-                            const wal::EntryIndex& places, machine::ReplicatedState& state);
+// Does with the store what judgeStore() says. If that keeps its state, only the sessions, the time,
+// the version and the members are replayed. It commits nothing.
+wal::Result<Resumed> resume(const Directory& directory, const Roster& roster, const Log& log,
+                            const wal::EntryIndex& places, machine::ReplicatedState& state,
+                            const Occasion& occasion);
 
 // Applies the entries after `after`, up to `last`. Returns their bytes.
 wal::Result<std::uint64_t> replay(wal::Folder& folder, const Log& log,

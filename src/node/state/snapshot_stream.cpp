@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/state/store_copy.h"
 #include "node/state/store_files.h"
-#include "node/state/store_guard.h"
 #include "node/words.h"
 #include "raft/random.h"
 #include "wal/format.h"
@@ -68,6 +68,19 @@ class FileSource final : public SnapshotSource {
   wal::Result<> result_ = {};
 };
 
+// A store refuses an ambiguous snapshot: its next commit would hide the ambiguity from each later
+// start.
+wal::Result<bool> loadStore(wal::Folder& folder, wal::BlockReader& reader,
+                            machine::ReplicatedState& state) {
+  wal::Result<Directory> directory = Directory::list(folder);
+  if (!directory) return std::unexpected(directory.error());
+  if (const wal::Result<> kept = keepOwedCopy(*directory, state.machine()); !kept)
+    return std::unexpected(kept.error());
+  return loadBlocks(reader, [&](SnapshotSource& source) {
+    return recordLoad(*directory, state, [&] { return state.load(source); }) && !source.isAmbiguous;
+  });
+}
+
 wal::Result<bool> loadPart(wal::Folder& folder, wal::BlockReader& reader,
                            machine::ReplicatedState& state, SnapshotPart part) {
   if (part == SnapshotPart::Header) {
@@ -76,13 +89,9 @@ wal::Result<bool> loadPart(wal::Folder& folder, wal::BlockReader& reader,
     if (!source.result()) return std::unexpected(source.result().error());
     return isLoaded;
   }
-  if (const wal::Result<> kept = keepOwedCopy(folder, state.machine()); !kept)
-    return std::unexpected(kept.error());
+  if (state.machine().keepsState()) return loadStore(folder, reader, state);
   return loadBlocks(reader, [&](SnapshotSource& source) {
-    if (!recordLoad(folder, state, [&] { return state.load(source); })) return false;
-    // A machine that keeps its state refuses an ambiguous snapshot: its next commit would hide the
-    // ambiguity from each later start.
-    if (state.machine().keepsState()) return !source.isAmbiguous;
+    if (!state.load(source)) return false;
     const auto save = [&](SnapshotSink& sink) { state.save(sink); };
     state.isDoubtful = source.isAmbiguous && !savesSameBytes(save, reader);
     return true;

@@ -28,14 +28,15 @@ class SnapshotTransfers {
   };
 
   SnapshotTransfers(Host& host, wal::Folder& folder, const Settings& settings, const Server& server,
-                    Links& links, Alarms& alarms, Callbacks callbacks)
+                    Links& links, Alarms& alarms, Callbacks callbacks, bool isUnconfirmed)
       : host_(host),
         folder_(folder),
         settings_(settings),
         server_(server),
         links_(links),
         alarms_(alarms),
-        callbacks_(std::move(callbacks)) {}
+        callbacks_(std::move(callbacks)),
+        provenance_(host, folder, isUnconfirmed) {}
 
   // The follower's part. Requires an InstallSnapshot::Request.
   void fetch(LinkId link, const Envelope& install);
@@ -103,7 +104,7 @@ class SnapshotTransfers {
   Index neededIndex_ = 0;
   Index failedIndex_ = 0;
   std::string storeProblem_ = {};
-  Provenance provenance_{host_, folder_};
+  Provenance provenance_;
   Index replaced_ = 0;
   std::set<LinkId> begunAgain_ = {};
 };

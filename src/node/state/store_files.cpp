@@ -1,86 +1,93 @@
 #include "node/state/store_files.h"
 
-#include <algorithm>
 #include <tuple>
 
 #include "node/state/snapshot_stream.h"
+#include "node/words.h"
 #include "wal/format.h"
 
 namespace raft::node {
 
 namespace {
 
-constexpr const char* syncingFileName = "store-syncing";
-constexpr const char* markedFileName = "store-marked";
-constexpr std::string_view firstStorePrefix = "store-first-";
+// The snapshot, a scratch file, the store's own journal, and a margin.
+constexpr std::uint64_t copiesInARewrite = 4;
 
-wal::Result<> createRecord(wal::Folder& folder, const std::string& name) {
-  if (folder.openToRead(name)) return {};
-  const auto file = folder.create(name);
-  if (!file) return std::unexpected(file.error());
-  return {};
+// A disk that has failed a sync may have no room for a new file, so each sync prepares its record.
+std::string preparedRecord() {
+  return words(fileName(FileKind::StoreFailed), wal::unfinishedSuffix);
 }
+
+bool publishPreparedRecord(wal::Folder& folder) {
+  return folder.rename(preparedRecord(), fileName(FileKind::StoreFailed)).has_value();
+}
+
+// The record need not be durable, since a power cut also ends the page cache.
+class RecordUnlessDone {
+ public:
+  explicit RecordUnlessDone(wal::Folder& folder) : folder_(folder) {}
+  RecordUnlessDone(const RecordUnlessDone&) = delete;
+  ~RecordUnlessDone() {
+    for (int tries = 0; !isDone && tries < 3; ++tries)
+      isDone = publishPreparedRecord(folder_) || setMarker(folder_, FileKind::StoreFailed);
+  }
+  bool isDone = false;
+
+ private:
+  wal::Folder& folder_;
+};
 
 }  // namespace
 
-// The record precedes the sync: after a failure, the disk may take none, or a kill may come first.
-// It need not be durable, since a power cut also ends the page cache.
 wal::Result<std::uint64_t> syncStore(wal::Folder& folder, machine::ReplicatedState& state,
                                      const Mark& mark, std::uint32_t blockBytes) {
-  if (const wal::Result<> begun = createRecord(folder, syncingFileName); !begun)
-    return std::unexpected(begun.error());
-  state.sync(mark);
-  if (const wal::Result<> ended = folder.rename(syncingFileName, markedFileName); !ended)
-    return std::unexpected(ended.error());
+  if (const auto file = folder.create(preparedRecord()); !file)
+    return std::unexpected(file.error());
+  writeStore(folder, state.machine(), [&] { state.sync(mark); });
+  wal::Result<> ended = folder.remove(preparedRecord());  // first, so that nobody publishes it
+  if (ended) ended = setMarker(folder, FileKind::StoreFailed, false);
+  if (ended) ended = setMarker(folder, FileKind::StoreMarked);
+  if (!ended) return std::unexpected(ended.error());
   return saveSnapshot(folder, mark.index, blockBytes,
                       [&](SnapshotSink& sink) { state.saveBareHeader(sink); });
 }
 
-bool hasFailedSync(wal::Folder& folder, const machine::Machine& machine) {
-  if (!machine.syncs()) return false;
-  const auto names = folder.list();
-  return !names || std::ranges::count(*names, syncingFileName) != 0;
+void writeStore(wal::Folder& folder, const machine::Machine& machine,
+                const std::function<void()>& write) {
+  if (!machine.syncs()) return write();
+  RecordUnlessDone record(folder);
+  write();
+  record.isDone = true;
 }
 
-wal::Result<> recordNoLoad(wal::Folder& folder) { return createRecord(folder, markedFileName); }
+void recordHangingSync(wal::Folder& folder) { publishPreparedRecord(folder); }
+
+bool hasFailedSync(const Directory& directory, const machine::Machine& machine) {
+  return machine.syncs() && directory.has(FileKind::StoreFailed);
+}
+
+// The member's own files count as room, so it does not matter whether the snapshot was measured.
+bool hasRoomToRewrite(const DiskUsage& disk, std::uint64_t snapshotBytes) {
+  return disk.totalBytes == 0 || disk.bytes + disk.freeBytes >= copiesInARewrite * snapshotBytes;
+}
 
 // An error here loses no data: this record only chooses between a refusal and a copy.
-bool recordLoad(wal::Folder& folder, const machine::ReplicatedState& state,
+bool recordLoad(Directory& directory, const machine::ReplicatedState& state,
                 const std::function<bool()>& load) {
-  if (!state.machine().keepsState() || mayHaveUnmarkedLoad(folder)) return load();
-  if (folder.remove(markedFileName)) std::ignore = folder.sync();
+  if (!directory.has(FileKind::StoreMarked)) return load();
+  std::ignore = directory.setMarker(FileKind::StoreMarked, false);
   if (!load()) return false;
-  if (state.storedMark() != Mark()) std::ignore = createRecord(folder, markedFileName);
+  if (state.storedMark() != Mark()) std::ignore = directory.setMarker(FileKind::StoreMarked);
   return true;
 }
 
-bool mayHaveUnmarkedLoad(wal::Folder& folder) { return !folder.openToRead(markedFileName); }
-
-wal::Result<> setRecord(wal::Folder& folder, const char* name, bool isSet) {
-  if (!isSet && !hasRecord(folder, name)) return {};
-  const wal::Result<> changed = isSet ? createRecord(folder, name) : folder.remove(name);
-  return changed ? folder.sync() : changed;
+wal::Result<> recordFirstStore(Directory& directory, std::uint64_t hash) {
+  return directory.replaceMarker(wal::numberedName(fileName(FileKind::StoreFirst), hash));
 }
 
-bool hasRecord(wal::Folder& folder, const char* name) {
-  return folder.openToRead(name).has_value();
-}
-
-wal::Result<> recordFirstStore(wal::Folder& folder, std::uint64_t hash) {
-  const std::string name = wal::numberedName(firstStorePrefix, hash);
-  const std::optional<std::uint64_t> before = firstStoreIn(folder);
-  wal::Result<> result = before && *before != hash
-                             ? folder.rename(wal::numberedName(firstStorePrefix, *before), name)
-                             : createRecord(folder, name);
-  if (result) result = folder.sync();
-  return result;
-}
-
-std::optional<std::uint64_t> firstStoreIn(wal::Folder& folder) {
-  for (const std::string& name : folder.list().value_or(std::vector<std::string>())) {
-    if (const auto hash = wal::numberInName(firstStorePrefix, name)) return hash;
-  }
-  return std::nullopt;
+std::optional<std::uint64_t> firstStoreIn(const Directory& directory) {
+  const std::vector<std::string> names = directory.namesOf(FileKind::StoreFirst);
+  return names.empty() ? std::nullopt : wal::numberInName(fileName(FileKind::StoreFirst), names[0]);
 }
 
 }  // namespace raft::node

@@ -1,13 +1,12 @@
 // What the data directory records about the store of a machine that keepsState().
-//
-// Each record is an empty file, which needs no block of the disk, and which 0.15.0 ignores.
 #pragma once
 #include <cstdint>
 #include <functional>
 #include <optional>
 
 #include "machine/replicated.h"
-#include "wal/folder.h"
+#include "node/directory/directory.h"
+#include "node/host.h"
 
 namespace raft::node {
 
@@ -15,29 +14,24 @@ namespace raft::node {
 // passes. If hasFailedSync(), it requires that load() has written the store anew.
 wal::Result<std::uint64_t> syncStore(wal::Folder& folder, machine::ReplicatedState& state,
                                      const Mark& mark, std::uint32_t blockBytes);
+// Runs `write`. If it throws, that counts as a failed sync: a store may sync within any call.
+void writeStore(wal::Folder& folder, const machine::Machine& machine,
+                const std::function<void()>& write);
+// A running syncStore() counts as failed until it succeeds. Any thread may call this.
+void recordHangingSync(wal::Folder& folder);
 // Whether the last sync() has failed, or may have. The store's data may then be in the page cache
 // alone, whatever later syncs say. So only a whole snapshot may replace the log.
-bool hasFailedSync(wal::Folder& folder, const machine::Machine& machine);
+bool hasFailedSync(const Directory& directory, const machine::Machine& machine);
+// Whether load() is likely to find room to write a store of that size anew.
+bool hasRoomToRewrite(const DiskUsage& disk, std::uint64_t snapshotBytes);
 
-// Call it while the log has no snapshot, and so no load has ever begun.
-wal::Result<> recordNoLoad(wal::Folder& folder);
-// Runs `load`, which replaces the state, and keeps mayHaveUnmarkedLoad() right.
-bool recordLoad(wal::Folder& folder, const machine::ReplicatedState& state,
+// Runs `load`, which replaces the store, and keeps FileKind::StoreMarked right.
+bool recordLoad(Directory& directory, const machine::ReplicatedState& state,
                 const std::function<bool()>& load);
-// Whether a crash may leave the store with the data of a load, and without a mark.
-bool mayHaveUnmarkedLoad(wal::Folder& folder);
-
-// The store had data before its first mark, and the log is applied to that: see founder_check.h.
-constexpr const char* seededRecord = "store-seeded";
-// save() has failed at the first start, so the store must be copied before a load.
-constexpr const char* uncopiedRecord = "store-uncopied";
-// Creates or removes one of these two, durably.
-wal::Result<> setRecord(wal::Folder& folder, const char* name, bool isSet);
-bool hasRecord(wal::Folder& folder, const char* name);
 
 constexpr std::uint64_t hashOfNoData = 1;  // stands for each store whose hasData() is false
 // The hash of what the store had before its first mark.
-wal::Result<> recordFirstStore(wal::Folder& folder, std::uint64_t hash);
-std::optional<std::uint64_t> firstStoreIn(wal::Folder& folder);
+wal::Result<> recordFirstStore(Directory& directory, std::uint64_t hash);
+std::optional<std::uint64_t> firstStoreIn(const Directory& directory);
 
 }  // namespace raft::node

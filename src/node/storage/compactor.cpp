@@ -1,13 +1,10 @@
 #include "node/storage/compactor.h"
 
 #include <algorithm>
-#include <memory>
 #include <utility>
 
 #include "node/limits.h"
-#include "raft/assert.h"
 #include "raft/evicted.h"
-#include "wal/snapshot_file.h"
 
 namespace raft::node {
 
@@ -130,31 +127,6 @@ void Compactor::lendTail() {
   if (!backlog || backlog->log.baseIndex() > tail_.log.baseIndex()) backlog = Backlog(tail_);
 }
 
-// The machine's worker removes the files, so that a removal cannot overtake a load.
-void Compactor::removeOldSnapshots(Index oldest) {
-  RAFT_ASSERT(oldest >= removedBefore_, "no removed snapshot is needed again");
-  std::erase_if(offers_, [&](const auto& it) { return host_.now() > it.second.until; });
-  std::vector<Index> spared = snapshotsBeingSent();
-  std::erase_if(spared, [&](Index sent) { return sent >= oldest; });
-  if (oldest <= removedBefore_ && spared == spared_ && host_.now() < retryAt_) return;
-  retryAt_ = Time::max();
-  removedBefore_ = oldest;
-  spared_ = spared;
-  ++pendingRemovals_;
-  const auto result = std::make_shared<wal::Result<>>();
-  const auto then = [this, result] {
-    --pendingRemovals_;
-    if (*result) return problem_.clear();
-    retryAt_ = host_.now() + timeoutsUntilSaveRetry * settings_.electionTimeout;
-    if (!std::exchange(problem_, result->error().message).empty()) return;
-    reportDiskFailure(host_, event::DiskFailed::Operation::RemoveSnapshot, result->error());
-  };
-  const auto work = [this, result, oldest, spared] {
-    *result = wal::removeSnapshotsBefore(folder_, oldest, spared);
-  };
-  host_.run(Worker::Machine, work, then);
-}
-
 const Snapshot& Compactor::offerTo(ServerId follower, Index entry) {
   Offer& offer = offers_[follower];
   if (offer.snapshot.lastIncludedIndex < entry) offer.snapshot = server_.snapshot;
@@ -179,6 +151,10 @@ std::vector<Index> Compactor::snapshotsBeingSent() const {
 
 bool Compactor::isBeingSent(Index snapshot) const {
   return std::ranges::count(snapshotsBeingSent(), snapshot) != 0;
+}
+
+void Compactor::expireOffers() {
+  std::erase_if(offers_, [&](const auto& it) { return host_.now() > it.second.until; });
 }
 
 }  // namespace raft::node

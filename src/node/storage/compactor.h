@@ -1,20 +1,18 @@
-// Decides when the log is compacted, and removes the snapshot files that nobody needs.
+// Decides when the log is compacted, and keeps what followers still need.
 #pragma once
 #include <cstdint>
 #include <map>
-#include <string>
 #include <vector>
 
 #include "node/host.h"
 #include "node/settings.h"
-#include "wal/folder.h"
 
 namespace raft::node {
 
 class Compactor {
  public:
-  Compactor(Host& host, wal::Folder& folder, const Settings& settings, Server& server)
-      : host_(host), folder_(folder), settings_(settings), server_(server) {}
+  Compactor(Host& host, const Settings& settings, Server& server)
+      : host_(host), settings_(settings), server_(server) {}
 
   // Call it before shouldCompact(). `bytes` is the size of the newest snapshot, saved or loaded.
   void noteSnapshot(Index saved, std::uint64_t bytes);
@@ -43,12 +41,8 @@ class Compactor {
   void onBlockRequest();
   // How long a follower that needs a snapshot may be silent, before the backlog is dropped.
   Duration patience() const;
-  // Removes the files before `oldest`, except those that a follower is fetching. Requires that the
-  // log on the disk names none of them.
-  void removeOldSnapshots(Index oldest);
-  bool isRemoving() const { return pendingRemovals_ != 0; }
-  // Why the last removal failed. Empty if it did not. A failed one is repeated after a while.
-  const std::string& problem() const { return problem_; }
+  void expireOffers();
+  std::vector<Index> snapshotsBeingSent() const;
   // Whether a follower is fetching that snapshot from this member.
   bool isBeingSent(Index snapshot) const;
 
@@ -58,13 +52,11 @@ class Compactor {
     Time until = {};
   };
 
-  std::vector<Index> snapshotsBeingSent() const;
   bool shouldWaitFor(const Leader& leader, ServerId follower, Index saved) const;
   const Backlog& kept() const;
   void keepTail(Index saved);
 
   Host& host_;
-  wal::Folder& folder_;
   const Settings& settings_;
   Server& server_;
   Time patientUntil_ = {};
@@ -73,11 +65,6 @@ class Compactor {
   std::uint64_t snapshotBytes_ = 0;
   Backlog tail_ = {};  // in each role, since any voter may lead next
   std::map<ServerId, Offer> offers_ = {};
-  Index removedBefore_ = 0;
-  std::vector<Index> spared_ = {};  // by the last removal
-  std::uint32_t pendingRemovals_ = 0;
-  Time retryAt_ = Time::max();
-  std::string problem_ = {};
 };
 
 }  // namespace raft::node

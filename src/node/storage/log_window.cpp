@@ -5,7 +5,6 @@
 
 #include "node/limits.h"
 #include "raft/evicted.h"
-#include "wal/format.h"
 
 namespace raft::node {
 
@@ -129,29 +128,6 @@ void LogWindow::sendReady(Feed& feed) {
     request.entries = whole;
     send_(feed.requests.front());
   }
-}
-
-// The worker that reads also removes, so a removal cannot overtake a read.
-void LogWindow::removeRetiredBefore(Index needed, std::uint64_t keptSegment) {
-  const wal::EntryRun* run = log_.index().find(needed);
-  const std::uint64_t unread =
-      std::min(log_.firstSegment(), run ? run->records.segment : UINT64_MAX);
-  log_.forgetSegmentsBelow(unread);
-  const std::uint64_t below = std::min(unread, keptSegment);
-  if (isRemoving_ || below <= removedBelow_ || host_.now() < removeAt_) return;
-  isRemoving_ = true;
-  const auto result = std::make_shared<wal::Result<>>();
-  const auto work = [this, result, below] {
-    *result = wal::removeNumbersBelow(folder_, wal::retiredPrefix, below);
-  };
-  host_.run(Worker::Transfer, work, [this, result, below] {
-    isRemoving_ = false;
-    if (*result) {
-      removedBelow_ = below;
-    } else {
-      removeAt_ = host_.now() + timeoutsUntilSaveRetry * settings_.electionTimeout;
-    }
-  });
 }
 
 }  // namespace raft::node

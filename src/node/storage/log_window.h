@@ -32,11 +32,7 @@ class LogWindow {
   // Returns true if the message has to wait for the disk. It is then sent later, or lost.
   bool hold(const Envelope& envelope);
 
-  // Removes the retired segments that have only entries before `needed`, or all if that is 0, but
-  // none from `keptSegment` on.
-  void removeRetiredBefore(Index needed, std::uint64_t keptSegment);
-  bool isRemoving() const { return isRemoving_; }
-  bool isIdle() const { return !isRemoving_ && feeds_.empty(); }
+  bool isIdle() const { return feeds_.empty(); }
 
  private:
   // One reader's place in the log. A pending job shares it.
@@ -68,10 +64,6 @@ class LogWindow {
   Index evicted_ = 0;
   std::shared_ptr<Cursor> applying_ = std::make_shared<Cursor>();
   std::map<ServerId, Feed> feeds_ = {};
-  std::uint64_t removedBelow_ =
-      host_.serviceSettings.history == Duration() ? log_.firstSegment() : 0;
-  Time removeAt_ = {};
-  bool isRemoving_ = false;
   bool isPaused_ = false;
 };
 

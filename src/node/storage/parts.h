@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "node/alarms.h"
+#include "node/directory/directory.h"
 #include "node/links/links.h"
 #include "node/state/applier.h"
 #include "node/storage/log_queue.h"
@@ -14,6 +15,7 @@ struct NodeParts {
   Host& host;
   const Settings& settings;
   wal::Folder& folder;
+  const Directory& atStart;
   Roster& roster;
   Server& server;
   Links& links;

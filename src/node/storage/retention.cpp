@@ -5,6 +5,8 @@
 #include <ranges>
 #include <tuple>
 
+#include "node/directory/obsolete_files.h"
+
 namespace raft::node {
 
 void Retention::tick(Duration now, Duration entriesTime, std::uint64_t roomBytes) {
@@ -29,7 +31,7 @@ void Retention::onDamaged(std::uint64_t segment) {
   if (!isOn() || segment >= log_.firstSegment()) return;
   // After a failure, the scrub finds the file again.
   const auto work = [this, segment] {
-    std::ignore = folder_.remove(wal::numberedName(wal::retiredPrefix, segment));
+    std::ignore = removeObsolete(folder_, {.useless = {segment}});
   };
   host_.run(Worker::Transfer, work, [this] { scanned_ = {}; });
 }
@@ -89,11 +91,13 @@ wal::Result<std::deque<Retention::Kept>> Retention::scan(const RestorePoint& log
 void Retention::removeRepeated(std::uint64_t logSegment) {
   const auto log = std::ranges::find(generations_, logSegment, &wal::Generation::firstSegment);
   if (log == generations_.end()) return;
+  NeededFiles needed;
   for (const wal::Generation& earlier : std::span(generations_.begin(), log)) {
     if (earlier.base != log->base) continue;
     for (const wal::SegmentHeader& segment : earlier.segments)
-      std::ignore = folder_.remove(wal::numberedName(wal::retiredPrefix, segment.number));
+      needed.useless.push_back(segment.number);
   }
+  if (!needed.useless.empty()) std::ignore = removeObsolete(folder_, needed);
 }
 
 }  // namespace raft::node

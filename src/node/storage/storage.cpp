@@ -5,7 +5,7 @@ namespace raft::node {
 Storage::Storage(const NodeParts& parts, wal::ReservedFolder& logFolder,
                  wal::Folder& snapshotFolder, Callbacks callbacks)
     : transfers(parts.host, snapshotFolder, parts.settings, parts.server, parts.links, parts.alarms,
-                transferCallbacks()),
+                transferCallbacks(), parts.atStart.has(FileKind::Unconfirmed)),
       window(parts.host, parts.folder, parts.settings, parts.server, parts.log, parts.applier,
              callbacks.sendWhole),
       space(parts.host, parts.settings, parts.folder, logFolder, parts.server, parts.links,
@@ -110,7 +110,7 @@ void Storage::watchDisk() {
   using enum event::DiskFailed::Operation;
   event::DiskFailed failed{StoreSnapshot, transfers.storeProblem(applier_.lastApplied())};
   if (failed.cause.empty()) failed = {SaveSnapshot, applier_.saveProblem()};
-  if (failed.cause.empty()) failed = {RemoveSnapshot, compactor_.problem()};
+  if (failed.cause.empty()) failed = {RemoveSnapshot, oldSnapshots_.problem()};
   if (failed.cause.empty() && applier_.isReplacing(log_.durableSnapshot()))
     return;  // SnapshotFails stays as it is
   alarms_.set(Error::Code::SnapshotFails,
@@ -153,9 +153,18 @@ void Storage::compact(Duration now, Duration entriesTime) {
   removeOldFiles(compactor_.firstEvicted());
 }
 
+// A follower may need the evicted entries from `neededEntry` on, unless that is 0.
 void Storage::removeOldFiles(Index neededEntry) {
-  window.removeRetiredBefore(neededEntry, retention_.first().segment);
-  compactor_.removeOldSnapshots(retention_.first().snapshot);
+  const RestorePoint history = retention_.first();
+  const wal::EntryRun* run = log_.index().find(neededEntry);
+  const std::uint64_t firstRead =
+      std::min(log_.firstSegment(), run ? run->records.segment : UINT64_MAX);
+  log_.forgetSegmentsBelow(firstRead);
+  oldSegments_.keepOnly({.firstRetired = std::min(firstRead, history.segment)});
+  compactor_.expireOffers();
+  std::vector<Index> sent = compactor_.snapshotsBeingSent();
+  std::erase_if(sent, [&](Index it) { return it >= history.snapshot; });
+  oldSnapshots_.keepOnly({.firstSnapshot = history.snapshot, .beingSent = sent});
 }
 
 // Each step waits for a job, whose end brings the next turn. A failure only leaves more to replay.
@@ -167,14 +176,14 @@ bool Storage::finishSaving() {
     node_.step(Compact{applier_.lastSaved()});
   if (log_.problem().empty() && log_.durableSnapshot() < applier_.lastSaved()) return false;
   removeOldFiles(0);
-  return !compactor_.isRemoving() && !window.isRemoving();
+  return !isRemoving();
 }
 
 const char* Storage::budgetInUse() const {
   if (log_.hasWork()) return "writes";
   if (!transfers.isIdle()) return "blocks of a snapshot";
   if (!window.isIdle()) return "evicted entries";
-  return compactor_.isRemoving() ? "removals of snapshots" : nullptr;
+  return isRemoving() ? "removals of files" : nullptr;
 }
 
 }  // namespace raft::node

@@ -11,6 +11,7 @@
 #include "node/storage/parts.h"
 #include "node/storage/retention.h"
 #include "node/storage/stall_watch.h"
+#include "node/storage/sweeper.h"
 
 namespace raft::node {
 
@@ -68,6 +69,7 @@ class Storage {
   void placeBacklog();
   bool mayCompact() const;
   void removeOldFiles(Index neededEntry);
+  bool isRemoving() const { return oldSegments_.isBusy() || oldSnapshots_.isBusy(); }
 
   // log_repair.cpp
   void watchUnreadable();
@@ -84,10 +86,15 @@ class Storage {
   LogQueue& log_ = node_.log;
   Alarms& alarms_ = node_.alarms;
   Callbacks callbacks_;
-  Compactor compactor_{host_, node_.folder, settings_, server_};
+  Compactor compactor_{host_, settings_, server_};
   Retention retention_{host_, node_.folder, log_, node_.roster.self.identity};
   StallWatch stalls_{host_, settings_, node_.folder, log_, alarms_};
   FileWatch files_{host_, settings_, node_.folder, log_, alarms_, fileCallbacks()};
+  Sweeper oldSegments_{host_, node_.folder, settings_, Worker::Transfer};
+  Sweeper oldSnapshots_{
+      host_, node_.folder, settings_, Worker::Machine, [this](const wal::Error& error) {
+        reportDiskFailure(host_, event::DiskFailed::Operation::RemoveSnapshot, error);
+      }};
   Time awaitedRepairAt_ = {};
 };
 

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "node/directory/file_kinds.h"
 #include "node/offline/rescue.h"
 #include "node/offline/salvage.h"
 #include "node/state/snapshot_stream.h"
@@ -92,33 +93,12 @@ std::string contentsOfSegment(const SurveyedFile& file) {
   return description + fmt::format("entries {} to {}", file.first.value, file.last.value);
 }
 
-// An operator may delete what is called unknown, and most of these files guard data.
-std::optional<std::string_view> purposeOf(std::string_view name) {
-  static constexpr auto purposes = std::to_array<std::pair<std::string_view, std::string_view>>({
-      {"initial-", "identifies the initial state"},
-      {node::damagedPrefix, "set aside by a recovery"},
-      {wal::retiredPrefix, "entries for followers or a rewind; not read at startup"},
-      {"lock", "a running member locks it"},
-      {wal::unconfirmedFileName, "marks a fetched state that no digest has confirmed"},
-      {wal::movedFileName, "marks a new address that the cluster has not confirmed"},
-      {wal::addressesFileName, "the last IP addresses of the peers"},
-      {"cpu-", "records the CPU architecture that applied the entries"},
-      {"predecessors", "the members of the clusters that this one retires"},
-      {"copied-to-", "names a cluster that was recovered from a copy"},
-      {"store-", "protects the data of an on-disk state machine"},
-  });
-  for (const auto& [known, purpose] : purposes) {
-    if (known.ends_with('-') ? name.starts_with(known) : name == known) return purpose;
-  }
-  return std::nullopt;
-}
-
 std::string contentsOfFile(const SurveyedFile& file) {
   using enum SurveyedFile::Kind;
-  if (file.kind == Member) return "the member's identity";
   if (file.kind == Unfinished) return "unfinished; not read at startup";
-  if (file.kind == Reserve) return "space reserved for a full disk";
-  if (const auto purpose = purposeOf(file.name)) return std::string(*purpose);
+  const node::FileRules* rules = node::rulesOf(file.name);
+  if (rules != nullptr && rules->kind != node::FileKind::Segment && file.kind != Snapshot)
+    return std::string(rules->purpose);
   if (file.kind == Other) return "unknown file";
   std::string description = file.kind == Segment
                                 ? contentsOfSegment(file)
@@ -263,7 +243,7 @@ InspectionReport inspectFolder(const std::string& path) {
     out.addNote("The directory is read-only here. A member needs write access.");
   if (isForeign) {
     out.addNote("Its data belongs to another program, so raftlab-server cannot start from it.");
-  } else if (CpuHistory(**folder).hasMoved()) {
+  } else if (const auto cpus = CpuHistory::read(**folder); cpus && cpus->hasMoved()) {
     out.addNote("Its log may be of another CPU architecture, so a start here checks its scripts.");
   }
   const std::optional<node::RosterFile>& member = found->member;

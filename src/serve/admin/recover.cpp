@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "node/directory/file_kinds.h"
 #include "node/offline/rescue.h"
 #include "node/offline/salvage.h"
 #include "redis/lua/self_check.h"
@@ -76,12 +77,12 @@ std::string warningOfLoss(wal::Folder& folder, const node::Survivor& survivor) {
   } else if (survivor.last == end) {
     return {};
   }
-  const std::string ofDamage = survivor.damage
-                                   ? fmt::format(
-                                         "{}\nThe log may have had more entries. What is "
-                                         "left of the log stays in files named {}*.\n",
-                                         survivor.damage->message, node::damagedPrefix)
-                                   : "";
+  const std::string ofDamage =
+      survivor.damage ? fmt::format(
+                            "{}\nThe log may have had more entries. What is "
+                            "left of the log stays in files named {}*.\n",
+                            survivor.damage->message, node::fileName(node::FileKind::Damaged))
+                      : "";
   return fmt::format(
       "\nEntry {} and all later ones are lost, even if they were acknowledged.\n"
       "The last entry that can be read is {}.\n{}",
@@ -130,10 +131,11 @@ int runRecover(const RecoverFlags& flags) {
     return reportBadInput(flags.data +
                           " is not a data directory: it has no member file, log or snapshot.");
   }
-  CpuHistory cpus(**folder);
-  CheckedStore store(cpus);
+  auto cpus = CpuHistory::read(**folder);
+  if (!cpus) return reportBadInput(cpus.error().message);
+  CheckedStore store(*cpus);
   auto survivor = runtime::loadSurvivor(**folder, store, flagNames(), flags.stopBefore);
-  if (const auto& refusal = cpus.refusal()) return reportBadInput(*refusal);
+  if (const auto& refusal = cpus->refusal()) return reportBadInput(*refusal);
   if (!survivor) {
     const bool isNewer = survivor.error().code == Error::Code::NeedsUpgrade;
     return failToRecover(survivor.error().message +

@@ -136,13 +136,14 @@ int runRewind(const RewindFlags& flags) {
   if (place->folder->openToRead(place->name))  // it may be the last copy of another state
     return reportBadInput(path + " exists already. Choose another name, or remove it.");
   for (int attempt = 1;; ++attempt) {
-    CpuHistory cpus(**folder);
-    CheckedStore store(cpus);
+    auto cpus = CpuHistory::read(**folder);
+    if (!cpus) return reportBadInput(cpus.error().message);
+    CheckedStore store(*cpus);
     const wal::Result<node::Rewound> state = rewindWithProgress(**folder, store, flags);
     if (store.isForeign())
       return reportBadInput(flags.data +
                             " has the data of another program, not of raftlab-server.");
-    if (const auto& refusal = cpus.refusal()) return reportBadInput(*refusal);
+    if (const auto& refusal = cpus->refusal()) return reportBadInput(*refusal);
     if (state) return saveRewound(path, *place, store, *state);
     if (attempt == rewindAttempts || !(*folder)->isLockedByAnother())
       return failToRewind(state.error());

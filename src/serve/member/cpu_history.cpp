@@ -21,7 +21,9 @@ constexpr std::string_view thisCpu = armCpu;
 constexpr std::string_view thisCpu = otherCpu;
 #endif
 
-std::string cpuFilePrefix(std::string_view cpu) { return node::words("cpu-", cpu, "-"); }
+std::string cpuFilePrefix(std::string_view cpu) {
+  return node::words(node::fileName(node::FileKind::Cpu), cpu, "-");
+}
 
 std::string cpuFileName(std::string_view cpu, Index after) {
   return wal::numberedName(cpuFilePrefix(cpu), after.value);
@@ -51,9 +53,15 @@ int flagsToWatch(std::string_view bytes, const redis::ScriptCache& scripts) {
 
 }  // namespace
 
-CpuHistory::CpuHistory(wal::Folder& folder) : path_(folder.pathOf("")) {
+wal::Result<CpuHistory> CpuHistory::read(wal::Folder& folder) {
+  const auto directory = node::Directory::list(folder);
+  if (!directory) return std::unexpected(directory.error());
+  return CpuHistory(*directory);
+}
+
+CpuHistory::CpuHistory(const node::Directory& directory) : path_(directory.folder().pathOf("")) {
   cpuAfter_[Index{0}] = x86Cpu;
-  for (const std::string& name : folder.list().value_or(std::vector<std::string>())) {
+  for (const std::string& name : directory.namesOf(node::FileKind::Cpu)) {
     for (const std::string_view cpu : {x86Cpu, armCpu, otherCpu}) {
       if (const auto index = wal::numberInName(cpuFilePrefix(cpu), name)) cpuAfter_[*index] = cpu;
     }
@@ -65,11 +73,10 @@ bool CpuHistory::hasMoved() const { return cpuAfter_.rbegin()->second != thisCpu
 wal::Result<> CpuHistory::adopt(wal::Folder& folder, Index snapshot) const {
   for (const auto& [index, cpu] : cpuAfter_) {
     if (index < snapshot) continue;
-    if (wal::Result<> removed = folder.remove(cpuFileName(cpu, index)); !removed) return removed;
+    if (wal::Result<> removed = node::setMarker(folder, cpuFileName(cpu, index), false); !removed)
+      return removed;
   }
-  const auto file = folder.create(cpuFileName(thisCpu, snapshot));
-  if (!file) return std::unexpected(file.error());
-  return folder.sync();
+  return node::setMarker(folder, cpuFileName(thisCpu, snapshot));
 }
 
 std::string CpuHistory::watch(Index index, std::string_view request,

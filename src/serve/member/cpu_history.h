@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "node/directory/directory.h"
 #include "raft/types.h"
 #include "redis/keyspace/script_cache.h"
 #include "wal/folder.h"
@@ -17,7 +18,7 @@ namespace raft::serve {
 
 class CpuHistory {
  public:
-  explicit CpuHistory(wal::Folder& folder);
+  static wal::Result<CpuHistory> read(wal::Folder& folder);
 
   // Whether another architecture has applied the latest entries.
   bool hasMoved() const;
@@ -31,6 +32,8 @@ class CpuHistory {
   const std::optional<std::string>& refusal() const { return refusal_; }
 
  private:
+  explicit CpuHistory(const node::Directory& directory);
+
   std::string path_;
   std::map<Index, std::string_view> cpuAfter_ = {};
   std::optional<std::string> refusal_ = {};

@@ -26,14 +26,15 @@ namespace {
 Result<> checkMoveToThisCpu(const std::string& data) {
   const auto folder = runtime::PosixFolder::openUnlocked(data);
   if (!folder) return {};
-  CpuHistory cpus(**folder);
-  if (!cpus.hasMoved()) return {};
-  CheckedStore store(cpus);
+  auto cpus = CpuHistory::read(**folder);
+  if (!cpus) return notDone(node::codeOf(cpus.error()), cpus.error().message);
+  if (!cpus->hasMoved()) return {};
+  CheckedStore store(*cpus);
   std::optional<wal::Error> error;
   const std::string failure = machine::failureOf([&] {
     if (const auto read = node::readSurvivor(**folder, store); !read) error = read.error();
   });
-  if (const auto& refusal = cpus.refusal()) return notDone(*refusal);
+  if (const auto& refusal = cpus->refusal()) return notDone(*refusal);
   if (!failure.empty()) return notDone(Error::Code::Exception, data + ": " + failure);
   // Unlike damage, an I/O error may be gone at the start, which would then replay more.
   if (error && !error->path.empty() && error->code != wal::Error::Code::Damaged)
@@ -49,14 +50,17 @@ bool mayFollowLostFiles(const node::Event& event) {
 
 bool isOfThisCpu(const std::string& data) {
   const auto folder = runtime::PosixFolder::openUnlocked(data);
-  return folder && !CpuHistory(**folder).hasMoved();
+  if (!folder) return false;
+  const auto cpus = CpuHistory::read(**folder);
+  return cpus && !cpus->hasMoved();
 }
 
 wal::Result<> recordThisCpu(const std::string& data, Index snapshot) {
   const auto folder = runtime::PosixFolder::openUnlocked(data);
   if (!folder) return std::unexpected(folder.error());
-  const CpuHistory cpus(**folder);
-  return cpus.hasMoved() ? cpus.adopt(**folder, snapshot) : wal::Result<>();
+  const auto cpus = CpuHistory::read(**folder);
+  if (!cpus) return std::unexpected(cpus.error());
+  return cpus->hasMoved() ? cpus->adopt(**folder, snapshot) : wal::Result<>();
 }
 
 // Once it has started, all but the destructor, status() and reload() runs on the member's loop.

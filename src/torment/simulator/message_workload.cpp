@@ -34,6 +34,7 @@ class Messages final : public Workload {
   // Only a later message shows a gap, so each open subscription must get a last one.
   void finish() override {
     Client& client = world_.newClient();
+    client.onlyServer = world_.staying().front()->index();
     const std::size_t before = history_.publications.size();
     world_.await([&]() -> std::string {
       if (client.isCalling()) return client.whyBusy();

@@ -1,0 +1,34 @@
+#include "node/directory/obsolete_files.h"
+
+#include <algorithm>
+
+#include "wal/format.h"
+
+namespace raft::node {
+
+const char* whyObsolete(std::string_view name, const NeededFiles& needed) {
+  if (const auto number = wal::numberInName(wal::retiredPrefix, name)) {
+    if (std::ranges::count(needed.useless, *number) != 0) return "it is damaged, or copied in full";
+    return *number < needed.firstRetired ? "no follower or history needs it" : nullptr;
+  }
+  if (const auto index = wal::numberInName(wal::snapshotPrefix, name)) {
+    if (*index > needed.lastSnapshot.value) return "the log has never named it";
+    if (std::ranges::count(needed.beingSent, Index{*index}) != 0) return nullptr;
+    return *index < needed.firstSnapshot.value ? "a later snapshot replaces it" : nullptr;
+  }
+  const bool isUnfinished = name.ends_with(wal::unfinishedSuffix) &&
+                            wal::numberInName(wal::snapshotPrefix, name.substr(0, name.find('.')));
+  return isUnfinished && !needed.unfinished ? "nobody will finish it" : nullptr;
+}
+
+wal::Result<> removeObsolete(wal::Folder& folder, const NeededFiles& needed) {
+  const auto names = folder.list();
+  if (!names) return std::unexpected(names.error());
+  for (const std::string& name : *names) {
+    if (whyObsolete(name, needed) == nullptr) continue;
+    if (wal::Result<> removed = folder.remove(name); !removed) return removed;
+  }
+  return {};
+}
+
+}  // namespace raft::node

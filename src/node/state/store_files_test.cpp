@@ -1,0 +1,42 @@
+#include "node/state/store_files.h"
+
+#include <gmock/gmock.h>
+
+#include "node/simulator/disk_store.h"
+#include "wal/memory_folder_test_support.h"
+
+namespace raft::node::store_files_test {
+namespace {
+
+using Class = simulator::Syncing<simulator::OnDisk<simulator::Store>>;
+
+struct FailedSync : testing::Test {
+  bool isRecorded() { return hasFailedSync(Directory::list(folder).value(), machine); }
+
+  wal::MemoryFolder folder;
+  simulator::Contents contents;
+  simulator::StoreFile file;
+  machine::MachineOf<Class> machine{[this] { return Class(1, contents, {}, file); }};
+  machine::ReplicatedState state{machine};
+};
+
+TEST_F(FailedSync, AHangCountsUntilTheSyncSucceeds) {
+  file.onCall = [this](simulator::StoreCall) {
+    EXPECT_FALSE(isRecorded());
+    recordHangingSync(folder);
+    EXPECT_TRUE(isRecorded());
+  };
+  ASSERT_TRUE(syncStore(folder, state, Mark(), 64));
+  recordHangingSync(folder);  // a job that comes late
+  EXPECT_FALSE(isRecorded());
+}
+
+TEST_F(FailedSync, AnExceptionFromCommitCountsDespiteAFailingDisk) {
+  file.onCall = [](simulator::StoreCall) { throw std::runtime_error("a checkpoint has failed"); };
+  folder.failNextLookup();
+  EXPECT_ANY_THROW(writeStore(folder, machine, [this] { state.commit(Mark()); }));
+  EXPECT_TRUE(isRecorded());
+}
+
+}  // namespace
+}  // namespace raft::node::store_files_test
