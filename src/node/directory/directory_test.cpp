@@ -51,7 +51,7 @@ TEST(ObsoleteFiles, AreOnlyOursThatNobodyNeeds) {
                                       .firstSnapshot = 7,
                                       .lastSnapshot = 7,
                                       .beingSent = {Index{5}},
-                                      .unfinished = false}));
+                                      .keepsUnfinished = false}));
   EXPECT_THAT(folder.list().value(), testing::UnorderedElementsAreArray(staying));
 }
 

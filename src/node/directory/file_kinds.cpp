@@ -47,7 +47,8 @@ constexpr auto rows = std::to_array<FileRules>({
     {Initial, "initial-VERSION-HASH", ByWriter, true, "identifies the initial state",
      "at the first start of each version of a class", "when you delete it"},
     {StoreFailed, "store-syncing", ByWriter, true, "marks a store that may have lost writes",
-     "when a call of the store throws, or its `sync` hangs", "after the next successful `sync`"},
+     "when `sync` fails or hangs, or a write of that store throws",
+     "after the next successful `sync`"},
     {StoreSeeded, "store-seeded", OnChange, true, "marks a log that began on a store with data",
      "when a new member's store has data", "if that member begins again without data"},
     {StoreUncopied, "store-uncopied", OnChange, true, "marks a store whose copy is still due",
@@ -57,7 +58,7 @@ constexpr auto rows = std::to_array<FileRules>({
      "at the first start, after a `sync`, and after a `load` that leaves a mark",
      "before each `load`"},
     {StoreFirst, "store-first-NUMBER", OnChange, true, "identifies the store's first state",
-     "before the store's first commit", "never"},
+     "before the store's first commit", "when you delete it"},
 });
 
 std::string_view fixedPartOf(const FileRules& rules) {

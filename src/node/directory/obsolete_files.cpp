@@ -18,7 +18,7 @@ const char* whyObsolete(std::string_view name, const NeededFiles& needed) {
   }
   const bool isUnfinished = name.ends_with(wal::unfinishedSuffix) &&
                             wal::numberInName(wal::snapshotPrefix, name.substr(0, name.find('.')));
-  return isUnfinished && !needed.unfinished ? "nobody will finish it" : nullptr;
+  return isUnfinished && !needed.keepsUnfinished ? "nobody will finish it" : nullptr;
 }
 
 wal::Result<> removeObsolete(wal::Folder& folder, const NeededFiles& needed) {

@@ -16,7 +16,7 @@ struct NeededFiles {
   Index firstSnapshot = 0;                  // that the log on the disk or the history begins with
   Index lastSnapshot = UINT64_MAX;          // that the log may come to name
   std::vector<Index> beingSent = {};
-  bool unfinished = true;  // a worker may be writing a snapshot
+  bool keepsUnfinished = true;  // a worker may be writing a snapshot
 
   bool operator==(const NeededFiles&) const = default;
 };

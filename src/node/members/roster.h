@@ -28,7 +28,7 @@ struct Roster {
   MachineVersion version = 1;  // the highest that this member has seen in force
   Index divergedAt = 0;        // where its digest differed from a majority's; 0: it does not
 
-  // The longest promise that may still last (node/elections/lease.h). Unless it is 0, the format is 3.
+  // The longest promise that may still last (elections/lease.h). Unless it is 0, the format is 3.
   std::uint64_t promiseMicros = 0;
 };
 

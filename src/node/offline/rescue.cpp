@@ -81,7 +81,7 @@ wal::Result<> commitStore(wal::Folder& folder, Survivor& survivor, const Mark& m
     machine::failureOf([&] { isSame = state.storedMark() == before; });
     return isSame;
   };
-  survivor.state.commit(mark);
+  recordIfThrows(folder, survivor.state.machine(), [&] { survivor.state.commit(mark); });
   rollback.dismiss();
   return {};
 }
@@ -147,7 +147,7 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
   const bool commitsFirst = survivor.needsCommit || survivor.needsNoCopy;
   const bool marksFirst = commitsFirst || survivor.damage;
 
-  wal::Result<> result = removeObsolete(folder, {.unfinished = false});
+  wal::Result<> result = removeObsolete(folder, {.keepsUnfinished = false});
   auto room = holdRoom(folder, "room-for-member", smallFileBytes);
   if (!room) return std::unexpected(room.error());
   if (result && marksFirst) result = writeRosterFile(folder, marked);

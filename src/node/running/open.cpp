@@ -145,8 +145,8 @@ wal::Result<> persistStart(Recovered& recovered, Duration wallTime, bool keepsHi
   wal::Folder& folder = *recovered.logFolder;
   Roster& roster = recovered.roster;
   // Their room may be all that the disk has.
-  wal::Result<> result =
-      removeObsolete(folder, {.firstRetired = keepsHistory ? 0 : UINT64_MAX, .unfinished = false});
+  wal::Result<> result = removeObsolete(
+      folder, {.firstRetired = keepsHistory ? 0 : UINT64_MAX, .keepsUnfinished = false});
   const Index snapshot = recovered.log.state().snapshot.lastIncludedIndex;
   if (keepsHistory) recovered.log.enableRetiring();
   if (result && roster.starts == 0) result = writeRosterFile(folder, {roster});
@@ -183,6 +183,7 @@ wal::Result<> persistStart(Recovered& recovered, Host& host) {
 // Requires that the member file is durable.
 wal::Result<> beginStore(const Settings& settings, Host& host, Recovered& it) {
   if (!it.state.machine().keepsState()) return {};
+  if (wal::Result<> removed = forgetBegunSync(it.directory.folder()); !removed) return removed;
   if (!it.log.state().snapshot.exists()) {
     wal::Result<> adopted =
         adoptStore(it.directory, it.state, it.resumed.isFirstState, warningAt(host));
@@ -214,7 +215,8 @@ Result<std::unique_ptr<Node>> Node::open(const Settings& settings, std::uint64_t
     return std::unexpected(resumed.error());
   Lease::recordPromises(settings, recovered->roster);
   wal::Result<> begun = persistStart(*recovered, host);
-  if (begun) writeStore(folder, machine, [&] { begun = beginStore(settings, host, *recovered); });
+  if (begun)
+    recordIfThrows(folder, machine, [&] { begun = beginStore(settings, host, *recovered); });
   if (!begun) return notDone(codeOf(begun.error()), begun.error().message);
   return std::make_unique<RunningNode>(settings, seed, host, folder, std::move(*recovered));
 }

@@ -29,6 +29,7 @@ void RunningNode::close(const Reason& why) {
                      (log_.problem().empty() || log_.unreadable()) && !detector_.hasDiverged();
   phase_ = saves ? Phase::Saving : Phase::Closing;
   if (saves && !applier_.keepsState()) applier_.requestSnapshot(applier_.lastCommands());
+  applier_.onClosing();
   reporter_.onStopped(why);
   calls_.expire(Time::max(), reporter_.whyStopped());
 }

@@ -150,14 +150,16 @@ TEST_F(LastCopy, AKillInASyncCostsNoCopy) {
   EXPECT_EQ(first.store.loads, 0U);
 }
 
-TEST_F(LastCopy, WithoutRoomForALoadWholeSnapshotsKeepTheData) {
+TEST_F(LastCopy, WithoutRoomForALoadTheMemberStartsAndKeepsItsFirstCopy) {
   found({.commits = {{.ballastBytes = 50'000}}, .syncs = true});
   failSync();
   first.folder.setCapacity(150'000);
   for (int i = 0; i < 2; ++i) {
     ASSERT_TRUE(first.start());
+    timeline.run(3s);
     EXPECT_TRUE(write(first));
-    EXPECT_TRUE(cluster.await(first.snapshot(5s)));
+    EXPECT_FALSE(cluster.await(first.snapshot(5s)));
+    EXPECT_TRUE(first.hasReported("Free that space"));
     first.crash(Crash::Kill);
   }
   EXPECT_EQ(first.store.loads, 0U);

@@ -116,7 +116,7 @@ class RecoveryTrial {
   // A clean stop leaves no entries. The store gets some of the new ones.
   bool addEntries() {
     // A member writes no entry before its start has removed these.
-    if (!require(removeObsolete(folder_, {.unfinished = false}), "cannot be prepared"))
+    if (!require(removeObsolete(folder_, {.keepsUnfinished = false}), "cannot be prepared"))
       return false;
     const Roster roster = rosterFile().roster;
     oldCluster_ = roster.cluster;

@@ -84,6 +84,8 @@ class Applier {
   bool awaitsEntry() const { return hasUnusedCopy() && lastApplied_ == newestSnapshot_; }
   // Starts a snapshot if one is due or requested, and applies nothing.
   void saveIfDue();
+  // No turn may follow that could notice a hanging sync.
+  void onClosing();
   // The last entry with commands that it has applied since it was given a snapshot, or 0.
   Index lastCommands() const { return lastCommands_; }
 
@@ -110,9 +112,7 @@ class Applier {
   void applyBatch();
   void applyNext();
   void clearQueue();
-  bool reliesOnSync() const {
-    return state_.machine().syncs() && !mayLackStore_ && !isStoreInDoubt_;
-  }
+  bool reliesOnSync() const { return state_.machine().syncs() && !mayLackStore_; }
   bool hasUnusedCopy() const;
   bool isLogLong() const;
   bool isCatchingUp() const;
@@ -121,7 +121,6 @@ class Applier {
   void onSaveFailed(const wal::Error& error);
   void save();
   void sync();
-  bool isRewriteDue() const;
   void watchSync();
   void rewriteStore();
   bool hasCurrentCopy() const;

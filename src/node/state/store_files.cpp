@@ -10,9 +10,6 @@ namespace raft::node {
 
 namespace {
 
-// The snapshot, a scratch file, the store's own journal, and a margin.
-constexpr std::uint64_t copiesInARewrite = 4;
-
 // A disk that has failed a sync may have no room for a new file, so each sync prepares its record.
 std::string preparedRecord() {
   return words(fileName(FileKind::StoreFailed), wal::unfinishedSuffix);
@@ -43,8 +40,8 @@ wal::Result<std::uint64_t> syncStore(wal::Folder& folder, machine::ReplicatedSta
                                      const Mark& mark, std::uint32_t blockBytes) {
   if (const auto file = folder.create(preparedRecord()); !file)
     return std::unexpected(file.error());
-  writeStore(folder, state.machine(), [&] { state.sync(mark); });
-  wal::Result<> ended = folder.remove(preparedRecord());  // first, so that nobody publishes it
+  recordIfThrows(folder, state.machine(), [&] { state.sync(mark); });
+  wal::Result<> ended = forgetBegunSync(folder);  // first, so that nobody publishes it
   if (ended) ended = setMarker(folder, FileKind::StoreFailed, false);
   if (ended) ended = setMarker(folder, FileKind::StoreMarked);
   if (!ended) return std::unexpected(ended.error());
@@ -52,8 +49,8 @@ wal::Result<std::uint64_t> syncStore(wal::Folder& folder, machine::ReplicatedSta
                       [&](SnapshotSink& sink) { state.saveBareHeader(sink); });
 }
 
-void writeStore(wal::Folder& folder, const machine::Machine& machine,
-                const std::function<void()>& write) {
+void recordIfThrows(wal::Folder& folder, const machine::Machine& machine,
+                    const std::function<void()>& write) {
   if (!machine.syncs()) return write();
   RecordUnlessDone record(folder);
   write();
@@ -61,6 +58,8 @@ void writeStore(wal::Folder& folder, const machine::Machine& machine,
 }
 
 void recordHangingSync(wal::Folder& folder) { publishPreparedRecord(folder); }
+
+wal::Result<> forgetBegunSync(wal::Folder& folder) { return folder.remove(preparedRecord()); }
 
 bool hasFailedSync(const Directory& directory, const machine::Machine& machine) {
   return machine.syncs() && directory.has(FileKind::StoreFailed);

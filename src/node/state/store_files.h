@@ -15,13 +15,17 @@ namespace raft::node {
 wal::Result<std::uint64_t> syncStore(wal::Folder& folder, machine::ReplicatedState& state,
                                      const Mark& mark, std::uint32_t blockBytes);
 // Runs `write`. If it throws, that counts as a failed sync: a store may sync within any call.
-void writeStore(wal::Folder& folder, const machine::Machine& machine,
-                const std::function<void()>& write);
+void recordIfThrows(wal::Folder& folder, const machine::Machine& machine,
+                    const std::function<void()>& write);
 // A running syncStore() counts as failed until it succeeds. Any thread may call this.
 void recordHangingSync(wal::Folder& folder);
+// Removes what a kill within syncStore() has left.
+wal::Result<> forgetBegunSync(wal::Folder& folder);
 // Whether the last sync() has failed, or may have. The store's data may then be in the page cache
 // alone, whatever later syncs say. So only a whole snapshot may replace the log.
 bool hasFailedSync(const Directory& directory, const machine::Machine& machine);
+// The snapshot, a scratch file, the store's own journal, and a margin.
+constexpr std::uint64_t copiesInARewrite = 4;
 // Whether load() is likely to find room to write a store of that size anew.
 bool hasRoomToRewrite(const DiskUsage& disk, std::uint64_t snapshotBytes);
 

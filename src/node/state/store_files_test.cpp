@@ -34,7 +34,7 @@ TEST_F(FailedSync, AHangCountsUntilTheSyncSucceeds) {
 TEST_F(FailedSync, AnExceptionFromCommitCountsDespiteAFailingDisk) {
   file.onCall = [](simulator::StoreCall) { throw std::runtime_error("a checkpoint has failed"); };
   folder.failNextLookup();
-  EXPECT_ANY_THROW(writeStore(folder, machine, [this] { state.commit(Mark()); }));
+  EXPECT_ANY_THROW(recordIfThrows(folder, machine, [this] { state.commit(Mark()); }));
   EXPECT_TRUE(isRecorded());
 }
 

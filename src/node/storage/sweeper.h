@@ -7,6 +7,7 @@
 #include "node/host.h"
 #include "node/limits.h"
 #include "node/settings.h"
+#include "raft/assert.h"
 
 namespace raft::node {
 
@@ -24,21 +25,23 @@ class Sweeper {
 
   // Call it regularly. It repeats a failed removal after a while.
   void keepOnly(const NeededFiles& needed) {
-    if (needed == needed_ && host_.now() < retryAt_) return;
+    RAFT_ASSERT(needed.firstSnapshot >= needed_.firstSnapshot,
+                "no removed snapshot is needed again");
+    if (isBusy_ || (needed == needed_ && host_.now() < retryAt_)) return;
     needed_ = needed;
     retryAt_ = Time::max();
-    ++jobs_;
+    isBusy_ = true;
     const auto result = std::make_shared<wal::Result<>>();
     const auto work = [this, result, needed] { *result = removeObsolete(folder_, needed); };
     host_.run(worker_, work, [this, result] {
-      --jobs_;
+      isBusy_ = false;
       if (*result) return problem_.clear();
       retryAt_ = host_.now() + timeoutsUntilSaveRetry * settings_.electionTimeout;
       if (std::exchange(problem_, result->error().message).empty())
         onFirstFailure_(result->error());
     });
   }
-  bool isBusy() const { return jobs_ != 0; }
+  bool isBusy() const { return isBusy_; }
   // Why the last removal failed. Empty if it did not.
   const std::string& problem() const { return problem_; }
 
@@ -49,7 +52,7 @@ class Sweeper {
   Worker worker_;
   std::function<void(const wal::Error&)> onFirstFailure_;
   NeededFiles needed_ = {};
-  std::uint32_t jobs_ = 0;
+  bool isBusy_ = false;
   Time retryAt_ = Time::max();
   std::string problem_ = {};
 };
