@@ -4,8 +4,10 @@ import concurrent.futures
 import contextlib
 import itertools
 import random
+import re
 import shutil
 import sqlite3
+import subprocess
 import threading
 
 from runtime.support import BankTest
@@ -166,6 +168,11 @@ class Database(BankTest):
         until(lambda: self.insert(0) or self.insist(0, ".snapshot") and not record.exists(),
               "a sync")
         self.assertEqual(self.insist(0, "SELECT count(DISTINCT n) FROM t"), "1000")
+
+    def test_the_runtime_leaves_the_names_of_asio_to_the_program(self):
+        symbols = subprocess.check_output(["nm", "--defined-only", program("database")], text=True)
+        self.assertTrue("12raftlab_asio" in symbols)
+        self.assertEqual(re.findall(r"(?: |N4)asio\w*", symbols), [])
 
     def test_founders_with_equal_files_serve_them(self):
         for place in range(3):

@@ -109,7 +109,7 @@ TEST_F(CatchUp, AHopelessFollowerHoldsNeitherEntriesNorFilesWithoutBound) {
   leader().serviceSettings.budgets.backlogBytes = 1;
   ASSERT_TRUE(late->start());
   const auto slowDown = [&] {
-    if (late->hasReported("Fetching")) late->jobTime = 140ms;
+    if (late->hasReported("Fetching")) late->jobTime = 180ms;
     const auto isSnapshot = [](const auto& file) { return file.first.contains("snapshot"); };
     // The one that is sent, the one that the log names, and the next.
     ASSERT_LE(std::ranges::count_if(leader().folder.files(), isSnapshot), 3);

@@ -133,6 +133,7 @@ TEST_F(Restored, AnUndoneMembershipChangeRaisesAnAlarmAndAdmitsNobody) {
   ASSERT_TRUE(ahead.start());
   EXPECT_TRUE(eventually([&] { return std::ranges::any_of(restored, isMixed); }));
 
+  timeline.run(10s);  // for the entry that compares digests
   // The log would give it the id of the member that the restore has undone.
   const Index before = restored[0]->status().commitIndex;
   SimulatedMember& next = joiner();
