@@ -41,8 +41,6 @@ CauseJudge::Given& CauseJudge::look(const SimulatedMember& member) {
   Given& given = given_[member.number()];
   if (member.wallOffset != 0s) given.wrongClock = timeline_.now();
   if (member.folder.capacity() != UINT64_MAX) given.fullDisk = timeline_.now();
-  if (const Node* node = member.runningNode(); node != nullptr && !node->hasMachine())
-    given.loading = timeline_.now();
   return given;
 }
 
@@ -77,7 +75,7 @@ bool CauseJudge::hasCause(const SimulatedMember& member, Error::Code code) {
     case FilesLost: return hasBadFile;
     case CannotWrite:
     case SnapshotFails: return hasBadFile || hasBadWrite;
-    case ReplyLost: return given.fetch && isRecent(given.loading);
+    case ReplyLost: return given.fetch && given.loading >= timeline_.now() - 1s;
     case Diverged: return member.mayDiffer;
     case Overloaded:
       return member.serviceSettings.budgets.waitingBytes < Budgets().waitingBytes ||
@@ -112,6 +110,7 @@ void CauseJudge::beforeTurn(const SimulatedMember& member) {
 void CauseJudge::reported(const SimulatedMember& member, const Event& event) {
   Given& given = look(member);
   given.fetch |= std::holds_alternative<event::SnapshotFetchStarted>(event);
+  if (std::holds_alternative<event::SnapshotLoaded>(event)) given.loading = timeline_.now();
   const auto* alarm = std::get_if<event::AlarmRaised>(&event);
   // A crash within a load leaves data without this member's mark.
   const bool mayHaveOtherData =

@@ -41,7 +41,7 @@ class CauseJudge final : public Judge {
     // When it has last had these.
     std::optional<Time> wrongClock = {};
     std::optional<Time> fullDisk = {};
-    std::optional<Time> loading = {};  // of a snapshot, or a save that blocks its machine
+    std::optional<Time> loading = {};  // of a snapshot
     std::map<Error::Code, Time> failures = {};
   };
 
