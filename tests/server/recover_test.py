@@ -63,11 +63,12 @@ class Inspect(FolderTest):
     def test_it_knows_each_file_that_the_manual_lists(self):
         member = self.stopped_member()
         manual = (ROOT / "docs/reference/runtime.md").read_text("utf-8")
-        table = manual.partition("| File | Contents |")[2].partition("\n\n")[0]
+        table = manual.partition("| File | Purpose | Appears | Goes |")[2].partition("\n\n")[0]
         names = re.findall(r"`(.+?)`", "".join(row.split("|")[1] for row in table.split("\n")[1:]))
         self.assertIn("predecessors", names)
-        for name in {*names, "cpu-other-0000000001", "locked"} - {"log-NUMBER", "snapshot-INDEX"}:
-            (member.data / name).touch()
+        names += ["a.tmp", "cpu-other-0000000001", "locked"]
+        for name in set(names) - {"log-NUMBER", "snapshot-NUMBER"}:
+            (member.data / name.replace("NUMBER", "0000000001")).touch()
         done = run("inspect", member.data)
         self.expect(done, 0, "locked unknown file", "another CPU architecture")
         self.assertEqual(done.stdout.count("unknown file"), 1, done.stdout)
