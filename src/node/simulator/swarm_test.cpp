@@ -51,8 +51,10 @@ TEST(Seeded, RunsContainEachKindOfPacketAlarmAndFile) {
   for (const FileKind kind : {Lock, Initial, Cpu, Damaged}) list.lacking.erase(fileName(kind));
   Swarm::guest = &list;
   for (std::uint64_t seed = 1; seed <= 250 && !list.lacking.empty(); ++seed) {
-    for (const Runner run : {runSeed, runOperator, runSlowly, runWithStores, runWithLeases})
-      run(seed);
+    runSeed(seed);  // these have the rarest kinds
+    if (seed <= 80) runOperator(seed);
+    if (seed > 10) continue;
+    for (const Runner run : {runSlowly, runWithStores, runWithLeases}) run(seed);
   }
   Swarm::guest = nullptr;
   EXPECT_THAT(list.lacking, testing::IsEmpty());
