@@ -66,6 +66,7 @@ bool SimulatedMember::survives(const std::function<void()>& work) {
   if (!mayFail || store.failsNextSync) timeline_.fail(name() + " stops without cause: " + why);
   timeline_.note(name() + ": " + why);
   // No program can record a failure if it is killed at once, so such a crash empties the cache.
+  if (folder.isPowerCut()) ++timeline_.counters["exempt: a crash before a failed sync's record"];
   crash(folder.isPowerCut() ? Crash::PowerCut : Crash::Kill);
   return false;
 }

@@ -42,12 +42,8 @@ void RewindJudge::stepped(const SimulatedMember& member, const Effects& effects,
                           const Server& server) {
   if (!member.isChecked) return;
   Progress& progress = members_[member.number()];
-  // A snapshot may stand for entries that the member has never had, or has failed to write.
-  const Index base = server.log.baseIndex();
-  const bool hasFailed =
-      !member.folder.failedWrites().empty() || !member.folder.failedReads().empty();
-  if (effects.more->restore || (base > progress.stored && hasFailed))
-    progress.excused = std::max(progress.excused, base);
+  // A fetched snapshot stands for entries that the member has never had.
+  if (effects.more->restore) progress.excused = std::max(progress.excused, server.log.baseIndex());
   progress.known = std::max(progress.known, server.commitIndex);
   progress.stored = std::max(progress.stored, std::min(server.commitIndex, server.durableIndex));
   Index index = effects.apply.first;

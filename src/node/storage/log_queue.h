@@ -50,6 +50,9 @@ class LogQueue {
     wal::Error error;
     Time firstAt;  // of the failures
     Time lastAt;
+
+    // One failed read may mean nothing.
+    bool lasts() const { return error.isDamage() || lastAt > firstAt; }
   };
   const std::optional<Unreadable>& unreadable() const { return unreadable_; }
   void onUnreadable(Index index, const wal::Error& error);
@@ -75,6 +78,8 @@ class LogQueue {
   Duration syncTime() const { return jobTimes_.median(); }
   // Why the last job failed. Empty if it did not.
   const std::string& problem() const { return problem_; }
+  // Whether a full disk was the cause.
+  bool lacksRoom() const { return lacksRoom_; }
   // The last included index of the snapshot that the log on the disk names.
   Index durableSnapshot() const { return durableSnapshot_; }
   // Whether that snapshot has found no room for a checkpoint, which gets a second try.
@@ -122,6 +127,7 @@ class LogQueue {
   bool mayDefer_ = true;
   bool isBusy_ = false;
   bool isSealed_ = false;
+  bool lacksRoom_ = false;
   bool isDamaged_ = false;
   bool needsRepair_ = false;
   bool hasTriedMarker_ = false;

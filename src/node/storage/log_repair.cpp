@@ -5,11 +5,9 @@
 
 namespace raft::node {
 
-// One failed read may mean nothing.
 bool Storage::lacksEntry() const {
   const std::optional<LogQueue::Unreadable>& lost = log_.unreadable();
-  return lost && lost->index > applier_.lastAdded() &&
-         (lost->error.isDamage() || lost->lastAt > lost->firstAt);
+  return lost && lost->index > applier_.lastAdded() && lost->lasts();
 }
 
 void Storage::watchUnreadable() {

@@ -129,10 +129,12 @@ void Storage::placeBacklog() {
   if (leader && !leader->beyond.catchingUp.empty()) window.evictUpTo(applier_.lastSaved());
 }
 
-// An entry that is compacted before it is written would be missing from the history.
+// An entry that is compacted before it is written would be missing from the history. That is worth
+// it only if the log cannot be written otherwise.
 bool Storage::mayCompact() const {
-  return !retention_.isOn() || applier_.lastSaved() <= server_.durableIndex ||
-         !log_.problem().empty();
+  if (!retention_.isOn() || applier_.lastSaved() <= server_.durableIndex) return true;
+  const std::optional<LogQueue::Unreadable>& lost = log_.unreadable();
+  return log_.lacksRoom() || (!log_.problem().empty() && lost && lost->lasts());
 }
 
 void Storage::compact(Duration now, Duration entriesTime) {
