@@ -55,6 +55,7 @@ const Row Rows::settings_[] = {
   {"object workload",          {  0,   0,   0,   0,   0,  50}},
   {"queue workload",           {  0,   0,   0,   0,   0,  50}},
   {"message workload",         {  0,   0,   0,   0,   0,  50}},
+  {"stream workload",          {  0,   0,   0,   0,   0,  25}},
   {"bulk workload",            {  0,   0,   0,   0,   0,  50}},
   {"user workload",            {  0,   0,   0,   0,   0,  50}},
 };

@@ -15,6 +15,7 @@ Workloads drawWorkloads(World& world) {
   Workloads workloads;
   for (const auto& [row, make] : {std::pair<const char*, Make>{"queue workload", queueWorkload},
                                   {"message workload", messageWorkload},
+                                  {"stream workload", streamWorkload},
                                   {"bulk workload", bulkWorkload},
                                   {"user workload", userWorkload}}) {
     if (world.swarm.has(row)) workloads.push_back(make(world));
@@ -29,7 +30,8 @@ Workloads drawCacheWorkloads(World& world) {
   workloads.push_back(cacheWorkload(world));
   workloads.push_back(queueWorkload(world));
   if (world.swarm.has("message workload")) workloads.push_back(messageWorkload(world));
-  for (const char* row : {"bulk workload", "user workload"}) world.timeline.counters.erase(row);
+  for (const char* row : {"stream workload", "bulk workload", "user workload"})
+    world.timeline.counters.erase(row);
   if (world.swarm.has("object workload")) workloads.push_back(objectWorkload(world));
   return workloads;
 }

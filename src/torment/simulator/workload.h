@@ -27,6 +27,8 @@ std::unique_ptr<Workload> objectWorkload(World& world);
 std::unique_ptr<Workload> queueWorkload(World& world);
 // Publishers and subscribers.
 std::unique_ptr<Workload> messageWorkload(World& world);
+// A writer of a stream, and readers without a group.
+std::unique_ptr<Workload> streamWorkload(World& world);
 // Pipelines of large values from clients that are slow to read. They fill the budgets.
 std::unique_ptr<Workload> bulkWorkload(World& world);
 // An admin who grants and revokes, and clients of that user. Its judge restarts all members.
