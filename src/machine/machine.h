@@ -115,7 +115,11 @@ class MachineOf final : public Machine {
   std::optional<std::uint64_t> digest() const override { return digestOf(*state_); }
   MachineVersion knownVersion() const override { return knownVersion_; }
   void onTimeSet([[maybe_unused]] Duration from, [[maybe_unused]] Duration to) override {
-    if constexpr (LearnsOfTimeSet<M>) state_->onTimeSet(from, to);
+    if constexpr (LearnsOfTimeSet<M>) {
+      state_->onTimeSet(from, to);
+    } else if constexpr (LearnsOfTimeSetAndVersion<M>) {
+      state_->onTimeSet(from, to, version);
+    }
   }
   bool keepsState() const override { return KeepsState<M>; }
   Mark storedMark() const override {

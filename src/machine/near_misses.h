@@ -46,6 +46,10 @@ concept HasDigest = requires(const M& state) { state.digest(); } ||
                     requires(M& state) { static_cast<std::uint64_t>(state.digest()); };
 template <class M>
 concept LearnsOfTimeSet = requires(M& state, Duration time) { state.onTimeSet(time, time); };
+template <class M>
+concept LearnsOfTimeSetAndVersion = requires(M& state, Duration time, MachineVersion version) {
+  state.onTimeSet(time, time, version);
+};
 
 // The declarations that the runtime would have accepted in their place.
 template <class M>
@@ -54,7 +58,7 @@ std::vector<std::string> nearMissesIn() {
   std::vector<std::string> forms;
   if (has.freeze && !Freezes<M>) forms.emplace_back("View freeze()");
   if (has.digest && !HasDigest<M>) forms.emplace_back("std::uint64_t digest() const");
-  if (has.onTimeSet && !LearnsOfTimeSet<M>)
+  if (has.onTimeSet && !LearnsOfTimeSet<M> && !LearnsOfTimeSetAndVersion<M>)
     forms.emplace_back("void onTimeSet(raft::Duration from, raft::Duration to)");
   if ((has.storedMark || TakesMarkToCommit<M> || TakesMarkToSync<M>) && !KeepsState<M>)
     forms.emplace_back("raft::Mark storedMark() const");

@@ -105,7 +105,8 @@ concept Replies = requires(T& state, std::string_view command) {
 // - `static constexpr std::uint32_t machineVersion` is the highest supported version; 1 by default.
 //   Under each lower Context::version, the class must behave as that version did.
 // - `void onTimeSet(Duration from, Duration to)` adjusts your deadlines when Context::time is
-//   reset. A restore passes the current time as both arguments.
+//   reset. A restore passes the current time as both arguments. A third parameter gets the active
+//   MachineVersion.
 //
 // Any hook that a later release adds has a Raftlab type in its signature, so it cannot match an
 // existing function of your class by accident.

@@ -231,7 +231,8 @@ TEST_F(Collections, UnderVersion1NoCommandFallsBackToDatabase0) {
 
 TEST_F(Collections, SettingTheTimeBackMovesTheDeadlinesOfAllDatabases) {
   say("SELECT 7;SADD s m;PEXPIRE s 5000");
-  member.store.onTimeSet(std::chrono::milliseconds(member.clock), std::chrono::seconds(100));
+  member.store.onTimeSet(std::chrono::milliseconds(member.clock), std::chrono::seconds(100),
+                         member.version);
   member.clock = 100'000;
   EXPECT_EQ(say("PTTL s"), ":5000");
   reload();

@@ -146,6 +146,21 @@ TEST_F(Eviction, AnUpgradeDoesNotEmptyTheQuieterDatabase) {
   EXPECT_GT(countLeft(2, 0, 40), 20);
 }
 
+TEST_F(Eviction, SettingTheTimeBackKeepsTheAgesFromVersion6) {
+  const auto youngLeft = [&](MachineVersion version) {
+    restart(version);
+    evictBy("allkeys-lru");
+    fill(1, 0, 140, " EX 9000");
+    fill(1, 1000, 40);
+    store.onTimeSet(context.time, context.time / 2, version);
+    context.time /= 2;
+    fill(1, 2000, 80);
+    return countLeft(1, 1000, 40);
+  };
+  EXPECT_LT(youngLeft(5), 20);
+  EXPECT_GT(youngLeft(6), 35);
+}
+
 TEST_F(Eviction, TheFirstKeysOfADatabaseAreYoung) {
   fill(1, 0, 200);
   eval("redis.call('select', 2) for i = 0, 39 do redis.call('set', i, 1) end");

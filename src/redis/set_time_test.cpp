@@ -14,7 +14,7 @@ class SetTime : public testing::Test {
     return server.talk(session, inResp(words));
   }
   void setTime(Millis from, Millis to) {
-    server.store.onTimeSet(milliseconds(from), milliseconds(to));
+    server.store.onTimeSet(milliseconds(from), milliseconds(to), server.version);
     server.clock = to;
   }
 

@@ -35,7 +35,7 @@ class Store {
   bool isLongRead(std::string_view request, MachineVersion version) const;
 
   // Each key keeps the time that it has left, and a stream keeps its idle times.
-  void onTimeSet(Duration from, Duration to);
+  void onTimeSet(Duration from, Duration to, MachineVersion version);
 
   const Dataset& data() const { return data_; }
 

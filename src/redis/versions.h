@@ -14,6 +14,7 @@
 //       errors by their size; evicts by age across databases, and spares those that are not listed;
 //       gives a reply room for its largest value; rewords some lines of HELP; has named users, and
 //       requests that carry a user and an address
+//   6   keeps the ages of keys when the time is set back
 //
 // A released version never changes: not its commands, options, prices or words. The recorded logs
 // in tests/released/ guard that.
@@ -24,7 +25,7 @@
 namespace raft::redis {
 
 // The highest version that this program knows.
-constexpr MachineVersion latestVersion = 5;
+constexpr MachineVersion latestVersion = 6;
 constexpr MachineVersion firstEvictingVersion = 4;
 constexpr MachineVersion firstVersionWithUsers = 5;
 
@@ -40,6 +41,7 @@ constexpr bool evictsAcrossDatabases(MachineVersion version) { return version.va
 constexpr bool fitsLargestValue(MachineVersion version) { return version.value >= 5; }
 constexpr bool rewordsHelp(MachineVersion version) { return version.value >= 5; }
 constexpr bool discountsCache(MachineVersion version) { return version.value >= 5; }
+constexpr bool keepsAgesAtTimeSet(MachineVersion version) { return version.value >= 6; }
 
 // In versions 2 to 4, no budget, limit or price depends on the words or length of an error. What
 // a script itself does with an error's text, such as to store or to search it, cannot be helped.

@@ -57,9 +57,9 @@ class Chart(ControlPlaneTest):
     def install(self):
         """Every tag runs the same program, so a pin leaves the upgrade a version to raise."""
         text = manual.section(manual.page("server/kubernetes"), "Install")
-        self.follow(text.replace("adminPassword=true", "adminPassword=true,maxVersion=4"))
+        self.follow(text.replace("adminPassword=true", "adminPassword=true,maxVersion=5"))
         self.followed += manual.blocks(text)
-        until(lambda: self.status()["version"] == 4, "version 4")
+        until(lambda: self.status()["version"] == 5, "version 5")
 
     def client(self, name="store", port=7001, password=None, **options):
         return redis.Redis(f"{name}.{DOMAIN}", port, password=password or self.password,
@@ -140,7 +140,7 @@ class Chart(ControlPlaneTest):
 
     def upgrade(self):
         self.section("Rolling upgrade")
-        until(lambda: self.status()["version"] == 5, "version 5")
+        until(lambda: self.status()["version"] == 6, "version 6")
 
     def add_a_user(self):
         self.section("Add a user")

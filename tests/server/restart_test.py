@@ -2,7 +2,7 @@
 import json
 
 from server.support.files import (backup_with_version, change_snapshot, with_format,
-                                  with_version_6)
+                                  with_version_7)
 from server.support.http import WatchedTest, get, metrics
 from server.support.rescue import RescueTest, inspected, logged, run
 from server.support.servers import PATIENT, encode
@@ -109,7 +109,7 @@ class Versions(WatchedTest, RescueTest):
         free.start()
         held.start("--max-version", 1)
         self.assertEqual(free.call("SET", "x", 1), "OK")
-        self.shows(free, {"raftlab_version_in_force": 1, "raftlab_known_version": 5,
+        self.shows(free, {"raftlab_version_in_force": 1, "raftlab_known_version": 6,
                           'raftlab_member_known_version{member="2"}': 5,
                           'raftlab_member_allowed_version{member="2"}': 1,
                           'raftlab_member_allowed_version{member="1"}': 5})
@@ -122,17 +122,17 @@ class Versions(WatchedTest, RescueTest):
         self.assertEqual([(each["knownVersion"], each["allowedVersion"])
                           for each in status["members"]], [(5, 5), (5, 1)])
         self.assertEqual((info["raft_version"], info["raft_known_version"]), ("1", "5"))
-        self.assertIn("known_version=5,allowed_version=1", info["raft_member2"])
+        self.assertIn("known_version=6,allowed_version=1", info["raft_member2"])
 
         held.stop()
         self.assertEqual(inspected(held.data)[1]["version"], 1)
         held.start()
         for member in (free, held):
-            self.shows(member, {"raftlab_version_in_force": 5})
+            self.shows(member, {"raftlab_version_in_force": 6})
         self.assertEqual((free.call("SETBIT", "bits", 1, 1), held.call("GETBIT", "bits", 1)),
                          (0, 1))
         held.stop()
-        self.expect(run("inspect", held.data), 0, "Version: 5")
+        self.expect(run("inspect", held.data), 0, "Version: 6")
         self.assertEqual(held.start("--max-version", 1).call("GETBIT", "bits", 1), 1)
 
     def test_the_first_command_of_a_new_cluster_may_be_of_version_2(self):
@@ -158,7 +158,7 @@ class Versions(WatchedTest, RescueTest):
         self.assertEqual((code, found["verdict"], found["damage"]), (1, "newer", []))
         for words, code in ((("inspect", path), 1), *refusals):
             done = run(*words)
-            self.expect(done, code, "version 6" if words[0] != "inspect" else "a later release")
+            self.expect(done, code, "version 7" if words[0] != "inspect" else "a later release")
             self.assertNotRegex(done.stdout + done.stderr, "[Dd]amage|another (survivor|copy)")
 
     def test_a_backup_of_a_later_version_or_format_is_not_called_damaged(self):
@@ -166,7 +166,7 @@ class Versions(WatchedTest, RescueTest):
         self.assertEqual(member.call("SETBIT", "bits", 1, 1), 0)
         file, new = self.backup_of(member, "backup"), self.plain_member()
         whole = file.read_bytes()
-        for later in (backup_with_version(whole, 6), with_format(whole, 6)):
+        for later in (backup_with_version(whole, 7), with_format(whole, 6)):
             file.write_bytes(later)
             self.check_newer(file, ((*new.command[1:], "--restore", file), 2))
             self.assertFalse(new.data.exists())
@@ -176,12 +176,12 @@ class Versions(WatchedTest, RescueTest):
         self.assertEqual(first.call("SETBIT", "bits", 1, 1), 0)
         first.stop()
         first.start()  # now its log begins after the snapshot
-        change_snapshot(first.data, with_version_6)
+        change_snapshot(first.data, with_version_7)
         joiner = self.member("--wait-for-add", *PATIENT).start()
         joiner.run.asked_to_end = True
         first.client().send(encode("RAFT", "ADD", joiner.peer))
         self.assertEqual(joiner.run.child.wait(PATIENCE), 2)
-        logged(joiner, "Upgrade to a release that supports version 6")
+        logged(joiner, "Upgrade to a release that supports version 7")
         first.kill()
         refusals = (first.command[1:], 2), (("recover", "--yes", "--data", first.data), 1)
         self.check_newer(first.data, *refusals)

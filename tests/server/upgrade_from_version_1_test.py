@@ -91,7 +91,7 @@ class Manual(Upgrader):
                 ("^bootstrap =", "cluster ="),
                 ("^admin-password-file = .*", ""),
                 ("--admin-password-file admin-password", "--password-file password"),
-                (r"(max-version =|held at|Version|GiB) +4\b", r"\1 1"),
+                (r"(max-version =|held at|Version|GiB) +5\b", r"\1 1"),
                 ("^(?=db3# apt-get install --allow-downgrades)",
                  "db3# sed -i '/^max-version/d' /etc/raftlab/raftlab.conf\n")):
             text = re.sub(shown, needed, text, flags=re.M)

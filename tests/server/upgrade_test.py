@@ -1,7 +1,5 @@
 """Upgrades clusters of recent real releases, which it builds from git's history."""
 
-import re
-
 from server.support.operating import Upgrader
 from server.support.release import server_of
 from server.support.rescue import RescueTest, files_of, run
@@ -58,14 +56,6 @@ class FromTheLatestRelease(RecentUpgrade, RescueTest):
 
 
 class Manual(Upgrader):
-    def adapted(self, text):
-        """That release knows a later store version than the guide pins, so it begins pinned."""
-        for shown, needed in (("^(?=bootstrap =)", "max-version = 4\n"),
-                              ("^.* echo 'max-version = 4' .*\n", ""),
-                              (r"GiB +4\b", "GiB  5, held at 4")):
-            text = re.sub(shown, needed, text, flags=re.M)
-        return text
-
     def test_an_operator_upgrades_goes_back_and_upgrades_for_good(self):
         self.deploy(server_of("0.16.0"))
         self.install_pinned()

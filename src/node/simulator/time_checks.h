@@ -28,7 +28,6 @@ class TimeChecks {
   void clockIsRead(Duration later) {
     latestReading_ = std::max(latestReading_, trueTime() + later);
   }
-  bool mayHaveBeenSet() const { return !setTimeEntries_.empty(); }
   // The time of the last entry that a leader has proposed.
   Duration lastStamp() const { return lastStamp_; }
   // The voters of the leader that has made the last step.

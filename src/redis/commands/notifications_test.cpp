@@ -131,7 +131,8 @@ TEST_F(Notifications, ALiveKeyExpiresInTheDatabaseThatASwapGivesIt) {
 TEST_F(Notifications, ATimeThatIsSetBackTellsOnlyOfTheKeysThatHaveExpired) {
   run("SET kept x PX 1000");
   expireMany();
-  server.store.onTimeSet(std::chrono::milliseconds(server.clock), std::chrono::milliseconds(5));
+  server.store.onTimeSet(std::chrono::milliseconds(server.clock), std::chrono::milliseconds(5),
+                         server.version);
   server.clock = 5;
   EXPECT_THAT(aboutLastAfter("DEL missing"), ElementsAre("0__:expired last"));
 }

@@ -62,7 +62,8 @@ class Keyspace {
   void advance(Millis now, std::uint64_t seed);
   // Moves the time forward to `from`, and then back to `to`, with all deadlines and the times of
   // streams' groups. It visits each key. It does nothing unless `from` or now() is after `to`.
-  void setTimeBack(Millis from, Millis to);
+  // Unless it `keepsAges`, each moved deadline counts as a write, for eviction and for WATCH.
+  void setTimeBack(Millis from, Millis to, bool keepsAges = true);
   // Frees all keys that have expired, however many they are.
   void freeExpired();
   // Frees the key with the earliest deadline. Requires that it has expired.
@@ -218,6 +219,7 @@ class Keyspace {
   void removeDerived(std::uint64_t rank, const Item& item);
   void put(ItemTree::SortKey sortKey, ItemPointer item, Millis deadline);
   void rewrite(std::uint64_t rank, ItemPointer& item, Millis deadline, const auto& change);
+  void moveDeadline(std::string_view key, Millis deadline);
   void remove(ItemTree::SortKey sortKey);
   void countIfExpired(const Item& old) const;
   void noteNewItem(ItemTree::SortKey sortKey, bool isAlwaysNew = false) const;

@@ -57,6 +57,11 @@ CheckedStore::Frozen CheckedStore::freeze() {
   return store_.freeze();
 }
 
+void CheckedStore::onTimeSet(Duration from, Duration to) {
+  store_.version = version;
+  store_.onTimeSet(from, to);
+}
+
 std::string ProgramProbe::apply(const Context&, std::string_view command) {
   hasData_ = true;
   isOwn_ = isOwn_ || redis::RequestReader::open(command);

@@ -23,7 +23,7 @@ class CheckedStore final : public machine::Machine {
   Frozen freeze() override;
   std::optional<std::uint64_t> digest() const override { return store_.digest(); }
   MachineVersion knownVersion() const override { return store_.knownVersion(); }
-  void onTimeSet(Duration from, Duration to) override { store_.onTimeSet(from, to); }
+  void onTimeSet(Duration from, Duration to) override;
 
  private:
   machine::MachineOf<redis::Store> store_;

@@ -81,8 +81,7 @@ class Cache final : public Workload {
     client.repeat(maxPause, [this, action, &client] { (this->*action)(client); });
   }
 
-  // No session is older than any page, so LRU must not take one, whatever it samples. But
-  // setTime() writes each key with a TTL, as EXPIRE does.
+  // No session is older than any page, so LRU must not take one, whatever it samples.
   void visit(Client& client) {
     const Words command = {"EVAL", visitScript, "1", world_.newValue(), pageMode()};
     client.call({command}, [this](const Answer& answer) {
@@ -91,7 +90,7 @@ class Cache final : public Workload {
       ++world_.timeline.counters[isRefused ? "pages refused" : "pages cached"];
       if (kind_.pinsPages) return;
       demand(!isRefused, "a page gets OOM beside keys that can be evicted");
-      if (kind_.policy.ends_with("lru") && !world_.cluster.checks.time.mayHaveBeenSet())
+      if (kind_.policy.ends_with("lru"))
         demand(answer.reply.text == "0", "a session is evicted before an older page");
     });
   }
