@@ -82,6 +82,7 @@ class Database {
   Frozen freeze() const {
     db_.requireFiles();
     Frozen frozen{Sqlite(path_), path_ + ".saving"};
+    frozen.view.skipCheckpointAtClose();
     frozen.view.run(std::string("PRAGMA query_only=ON; BEGIN;") + selectMark);
     db_.requireFiles();  // so the view has opened the same files
     return frozen;
@@ -152,6 +153,7 @@ class Database {
 
   static Sqlite open(const std::string& path) {
     Sqlite db = SqlContext::open(path);
+    db.takeOverCheckpoints();
     // No commit syncs: Raft's log has what a power cut takes back.
     db.run("PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL");
     db.run("PRAGMA journal_size_limit=8000000");

@@ -39,6 +39,48 @@ class Sql : public testing::Test {
   raft::Context context = {.time = std::chrono::seconds(86'461), .seed = 1, .version = 2};
 };
 
+// The next sync of the -wal file fails.
+class FailingSync : public Sql {
+ protected:
+  void SetUp() override {
+    static sqlite3* last = nullptr;
+    const auto note = +[](sqlite3* opened, char**, const void*) { return (last = opened) ? 0 : 1; };
+    sqlite3_auto_extension(reinterpret_cast<void (*)()>(note));
+    Sql::SetUp();
+    sqlite3_reset_auto_extension();
+    sqlite3_file* wal = nullptr;
+    sqlite3_file_control(last, "main", SQLITE_FCNTL_JOURNAL_POINTER, static_cast<void*>(&wal));
+    static const sqlite3_io_methods* real = wal->pMethods;
+    static sqlite3_io_methods failing = *real;
+    failing.xSync = [](sqlite3_file* file, int) {
+      file->pMethods = real;
+      return SQLITE_IOERR_FSYNC;
+    };
+    wal->pMethods = &failing;
+  }
+};
+
+TEST_F(FailingSync, OfAnAutomaticCheckpointFailsTheCommit) {
+  ASSERT_EQ(apply("INSERT INTO t VALUES(zeroblob(5000000))"), "");
+  EXPECT_ANY_THROW(db->commit({2, 1, 1}));
+}
+
+TEST_F(FailingSync, AtTheCloseFailsEachSyncUntilALoad) {
+  for (int i = 0; i < 2; ++i) EXPECT_ANY_THROW(reopen().sync({1, 1, 1}));
+  Bytes bytes;
+  db->save(bytes);
+  reopen().load(bytes);
+  db->commit({1, 1, 1});
+  EXPECT_NO_THROW(db->sync({1, 1, 1}));
+}
+
+TEST_F(Sql, ACloseLeavesTheCommittedRowsInOneFile) {
+  apply("INSERT INTO t VALUES(2)");
+  db.reset();
+  EXPECT_FALSE(std::filesystem::exists(folder + "/db-wal"));
+  EXPECT_EQ(reopen().query("SELECT n FROM t"), "1");
+}
+
 TEST_F(Sql, TheAttachedDatabaseStaysAndReservesNoColumnName) {
   EXPECT_EQ(apply("DETACH raft"), "error: not authorized");
   EXPECT_EQ(apply("CREATE TABLE u(n, raft); ALTER TABLE u DROP COLUMN raft"), "");

@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <expected>
 #include <filesystem>
+#include <fstream>
 #include <functional>
 #include <memory>
 #include <stdexcept>
@@ -71,9 +72,23 @@ class Sqlite {
     const int code = copy != nullptr ? sqlite3_backup_step(copy, -1) : SQLITE_ERROR;
     sqlite3_backup_finish(copy);
     if (code != SQLITE_DONE) check(code);
+    if (!std::filesystem::exists(noteOf(get()))) return;
+    check(checkpoint(get()));  // the -wal file may have a hole before these pages
+    std::filesystem::remove(noteOf(get()));
   }
+  // SQLite drops the errors of its own checkpoints, and the kernel reports a failed sync only once.
+  // So this connection makes the checkpoints. Such a failure in a COMMIT throws. One at the close
+  // leaves a note, with which syncFiles() throws until copyFrom() has written all pages anew.
+  void takeOverCheckpoints() {
+    sqlite3_wal_hook(get(), afterCommit, nullptr);
+    db_.get_deleter() = closeWithCheckpoint;
+  }
+  // For each other connection to that file.
+  void skipCheckpointAtClose() const { check(skipLastCheckpoint(get())); }
   // A checkpoint would not sync the commits that a reader keeps it from copying.
   void syncFiles() const {
+    if (std::filesystem::exists(noteOf(get())))
+      throw std::runtime_error(path_ + ": a sync failed when it was closed; restart to rewrite it");
     for (int which : {SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER}) {
       sqlite3_file* file = nullptr;
       check(sqlite3_file_control(get(), "main", which, static_cast<void*>(&file)));
@@ -86,6 +101,39 @@ class Sqlite {
   }
 
  private:
+  static constexpr int pagesPerCheckpoint = 1000;  // as by default
+
+  static std::string noteOf(sqlite3* db) {
+    return std::string(sqlite3_db_filename(db, "main")) + ".sync-failed";
+  }
+  static int skipLastCheckpoint(sqlite3* db) {
+    return sqlite3_db_config(db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
+  }
+  // Returns an extended code, and SQLITE_BUSY if a reader has kept pages from being copied.
+  static int checkpoint(sqlite3* db) {
+    int pages = 0, copied = 0;
+    const int code =
+        sqlite3_wal_checkpoint_v2(db, "main", SQLITE_CHECKPOINT_PASSIVE, &pages, &copied);
+    if (code != SQLITE_OK) return sqlite3_extended_errcode(db);
+    return copied == pages ? SQLITE_OK : SQLITE_BUSY;
+  }
+  // After any other failure, the next checkpoint copies the same pages.
+  static int afterCommit(void*, sqlite3* db, const char*, int pages) {
+    const bool hasFailed = pages >= pagesPerCheckpoint && checkpoint(db) == SQLITE_IOERR_FSYNC;
+    return hasFailed ? SQLITE_IOERR : SQLITE_OK;
+  }
+  static int closeWithCheckpoint(sqlite3* db) {
+    if (sqlite3_get_autocommit(db) == 0) sqlite3_exec(db, "ROLLBACK", nullptr, nullptr, nullptr);
+    // A failing disk may have no room for the note, so no sync begins before that is prepared.
+    const std::string note = noteOf(db), prepared = note + ".tmp";
+    const int code = std::ofstream(prepared) ? checkpoint(db) : SQLITE_FULL;
+    std::error_code ignored;
+    if (code == SQLITE_IOERR_FSYNC) std::filesystem::rename(prepared, note, ignored);
+    std::filesystem::remove(prepared, ignored);
+    if (code != SQLITE_OK) skipLastCheckpoint(db);
+    return sqlite3_close(db);
+  }
+
   int runNext(const char*& sql, std::string& rows, const std::function<void()>& before) const {
     sqlite3_stmt* statement = nullptr;
     const int code = sqlite3_prepare_v2(get(), sql, -1, &statement, &sql);
