@@ -24,6 +24,11 @@ set(RAFTLAB_PACKAGE_fmt fmt::fmt libfmt-dev)
 set(RAFTLAB_PACKAGE_nlohmann_json nlohmann_json::nlohmann_json nlohmann-json3-dev)
 set(RAFTLAB_PACKAGE_CLI11 CLI11::CLI11 libcli11-dev)
 set(RAFTLAB_PACKAGE_ZLIB ZLIB::ZLIB zlib1g-dev)
+# The code of these packages is compiled into our libraries. It gets another namespace there, so
+# that the linker does not mix it with a program's own release of them.
+set(RAFTLAB_NAMESPACE_fmt fmt)
+set(RAFTLAB_NAMESPACE_nlohmann_json nlohmann)
+set(RAFTLAB_NAMESPACE_CLI11 CLI)
 
 # raftlab_archive_beside(<variable> <library>): the static library beside it, if there is one.
 function(raftlab_archive_beside variable library)
@@ -60,6 +65,12 @@ function(raftlab_link_package target package)
     raftlab_archive_beside(contained "${library}")
   elseif(TARGET ${package_target}-header-only AND NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
     set(contained ${package_target}-header-only)
+  endif()
+  set(namespace ${RAFTLAB_NAMESPACE_${package}})
+  get_target_property(type ${package_target} TYPE)
+  if(namespace AND PROJECT_IS_TOP_LEVEL AND (contained OR type STREQUAL INTERFACE_LIBRARY))
+    target_compile_definitions(
+      ${target} PUBLIC "$<BUILD_INTERFACE:${namespace}=raftlab_${namespace}>")
   endif()
   if(contained AND PROJECT_IS_TOP_LEVEL)
     set(package_target "$<BUILD_INTERFACE:${contained}>" "$<INSTALL_INTERFACE:${package_target}>")
