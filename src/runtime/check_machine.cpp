@@ -257,16 +257,20 @@ class Trials {
   }
   void interruptLoadAt(std::uint64_t old, Subject& source) {
     SavedBytes saved = source.save();
-    const auto leaves = [&](std::optional<std::uint64_t> last) {
+    const auto leaves = [&](bool isNew) {
       Subject target(make_);
       target.followUpTo(history_, old);
+      target.sync();  // or the load might find an empty store
+      target.reopen();
+      const std::uint64_t kept = target.applied();
       const std::uint64_t marked = target.interruptLoad(saved);
-      return target.continuesFrom(history_, last.value_or(marked));
+      if (isNew) return target.continuesFrom(history_, source.applied());
+      return marked == kept && target.continuesFrom(history_, kept);
     };
     for (const bool isHalfway : {false, true}) {
       if (isHalfway && source.machine().readsInNoexcept()) continue;
       saved.breaksHalfway = isHalfway;
-      if (leaves(std::nullopt) || leaves(source.applied())) continue;
+      if (leaves(false) || leaves(true)) continue;
       throw std::runtime_error(words("a load that ends ", isHalfway ? "halfway" : "before commit()",
                                      " leaves neither the old state nor the new one"));
     }
@@ -326,6 +330,7 @@ class Trials {
       if (isOverOld) {
         History other = drawHistory(next_, {random_.next()}, known_);
         target.record(other);
+        target.sync();
       }
       continueFrom(source.save(), point, target);
     }

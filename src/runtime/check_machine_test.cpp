@@ -28,6 +28,7 @@ enum class Mistake : std::uint8_t {
   NeverHasData,
   LoadClearsAtOnce,
   LoadFillsAtOnce,
+  LoadDeletesFiles,
 };
 
 struct Rows {
@@ -61,10 +62,13 @@ class Table {
   const Mark& storedMark() const { return disk_.mark; }
   void commit(const Mark& mark) {
     if (mistake_ != Mistake::MarkOutsideTransaction) open_.mark = mark;
-    if (mistake_ != Mistake::SyncsNothing) disk_ = open_;
+    if (mistake_ != Mistake::SyncsNothing && !writesAtSync) disk_ = open_;
     open_.mark = mark;
   }
-  void sync(const Mark&) {}
+  void sync(const Mark&) {
+    if (writesAtSync) disk_ = open_;
+  }
+  static inline bool writesAtSync = false;
 
   struct View {
     std::string save() const {
@@ -86,6 +90,7 @@ class Table {
   bool load(SnapshotSource& source) {
     if (mistake_ == Mistake::LoadClearsAtOnce || mistake_ == Mistake::LoadFillsAtOnce)
       disk_.values.clear();
+    if (mistake_ == Mistake::LoadDeletesFiles) disk_ = {};
     const std::string_view bytes = source.read(source.left());
     if (mistake_ != Mistake::LoadKeepsRows) open_.values.clear();
     std::istringstream in{std::string(bytes)};
@@ -138,11 +143,20 @@ TEST(CheckMachine, NamesEachPlantedMistakeAndTheSeed) {
       {NeverHasData, "it stays false"},
       {LoadClearsAtOnce, "ends before commit()"},
       {LoadFillsAtOnce, "ends halfway"},
+      {LoadDeletesFiles, "load() is atomic"},
       {Throws, "No command throws"}};
   for (const auto& [mistake, rule] : rules) {
     EXPECT_THAT(verdictOn(mistake),
                 testing::AllOf(testing::HasSubstr(rule), testing::HasSubstr("seed 42")));
   }
+}
+
+TEST(CheckMachine, LoadsOverTheRowsOfAStoreThatWritesOnlyInSync) {
+  Table::writesAtSync = true;
+  EXPECT_EQ(verdictOn(Mistake::None), "");
+  EXPECT_THAT(verdictOn(Mistake::LoadClearsAtOnce), testing::HasSubstr("load() is atomic"));
+  EXPECT_THAT(verdictOn(Mistake::LoadKeepsRows), testing::HasSubstr("load() replaces all"));
+  Table::writesAtSync = false;
 }
 
 TEST(CheckMachine, PassesALoadThatIsNoexcept) {
