@@ -130,8 +130,8 @@ bool loadMeasured(SnapshotSource& source, M& state, [[maybe_unused]] const Dista
       // loaded bytes only if the load has brought save() nearer to that size.
       const std::uint64_t before = distanceTo(size).value_or(0);
       const Returned result = load();
-      if (before != 0 && std::cmp_equal(+result, size) && result != 0 &&
-          distanceTo(size).value_or(before) < before)
+      source.hasReturnedSize = result != 0 && std::cmp_equal(+result, size);
+      if (before != 0 && source.hasReturnedSize && distanceTo(size).value_or(before) < before)
         return true;
       return loadSucceeds<M>([&] { return result; }, &source.isAmbiguous);
     } else {

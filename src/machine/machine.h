@@ -47,6 +47,8 @@ class Machine {
   virtual std::vector<std::string> nearMisses() const { return {}; }
   // Whether an exception from the source would terminate the program.
   virtual bool readsInNoexcept() const { return false; }
+  // Drops the state, as load() does first.
+  virtual void dropState() {}
 
   // The version in force for the present state. The runtime sets it, and a save tells its sink.
   MachineVersion version = 1;
@@ -90,9 +92,12 @@ class MachineOf final : public Machine {
     sink.version = version;
     saveTo(sink, state());
   }
-  bool load(SnapshotSource& source) override {
+  void dropState() override {
     state_.reset();  // first, so that two large states never need memory together
     state_.reset(new M(make_()));
+  }
+  bool load(SnapshotSource& source) override {
+    dropState();
     version = source.version;
     return loadMeasured(source, *state_,
                         [this](std::uint64_t size) { return distanceOfSave(*this, size); });

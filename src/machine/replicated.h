@@ -82,6 +82,7 @@ class ReplicatedState {
   // for its version, version() is that version.
   Machine::Frozen freeze();
   bool load(SnapshotSource& source);
+  void resetMachine() { machine_->dropState(); }
   // Whether the machine's load() may have failed all the same. No snapshot may follow then.
   bool isDoubtful = false;
   // Whether no snapshot has shown yet that the machine's save() can give bytes.

@@ -51,6 +51,7 @@ class SnapshotSource {
   bool isCorrupt = false;
   // The runtime sets this if load() has returned something that may or may not mean a failure.
   bool isAmbiguous = false;
+  bool hasReturnedSize = false;  // and this, if that result was the number of these bytes
 };
 
 // A class serializes its state with `std::string save() const`, which may take the active

@@ -27,6 +27,7 @@ struct DiskUsage {
   std::uint64_t bytes = 0;  // the size of the data folder
   std::uint64_t freeBytes = 0;
   std::uint64_t totalBytes = 0;  // the size of the disk; 0: unknown
+  std::uint64_t freeInodes = UINT64_MAX;
 };
 
 // No function here calls back into the node. The host delivers results later, one at a time.
@@ -71,6 +72,8 @@ class Host {
   virtual bool checksCertificates() const { return false; }
   // A message authentication code of the text, with the password as its key. Empty without one.
   virtual std::string sign(std::string_view /*text*/) { return {}; }
+  // The same for each valid password. A rotation has two.
+  virtual std::vector<std::string> signWithEach(std::string_view text) { return {sign(text)}; }
   // Bytes that nobody can predict. With a password, they must not be empty.
   virtual std::string nonce() { return {}; }
 

@@ -122,6 +122,7 @@ constexpr std::uint64_t reserveStepDivisor = 256;  // divides Settings::reserveB
 // A disk is nearly full if it cannot spare the less of these, or half of what the member needs.
 constexpr std::uint64_t lowDiskDivisor = 10;
 constexpr std::uint64_t lowDiskBytes = std::uint64_t{512} << 20;
+constexpr std::uint64_t fewInodes = 16;  // so is one with fewer than these
 // The history leaves this part of the disk's spare room free.
 constexpr std::uint64_t historyMarginDivisor = 4;
 

@@ -89,8 +89,8 @@ struct Error {
     FolderInUse,
     // The data directory cannot be created, opened or written. Check its path and permissions.
     FolderUnusable,
-    // The disk is full. As an alarm: the member lacks the space that it needs, or its reserve is
-    // incomplete. Free disk space, or delete data from the state.
+    // The disk is full. As an alarm: the member lacks the space that it needs, its reserve is
+    // incomplete, or no inode is free. Free disk space, or delete data from the state.
     DiskFull,
     // A file is corrupt or missing; the message says where. For a file of the data directory,
     // replace the member.
@@ -120,7 +120,7 @@ struct Error {
     // keeps serving and retries. Fix the cause that the message names.
     SnapshotFails,
     // Warning: spare disk space is below half of what the member needs, or below the smaller of 512
-    // MiB and a tenth of the disk. Free space before DiskFull follows.
+    // MiB and a tenth of the disk, or fewer than 16 inodes are free. Free space before DiskFull follows.
     DiskNearlyFull,
     // Alarm, on all members: every quorum of reachable voters includes a full disk. Add no data,
     // and free space on the members that report DiskFull.

@@ -3,6 +3,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <string_view>
 
 #include "node/limits.h"
@@ -19,6 +20,10 @@ struct ServiceSettings {
   bool (*isQuick)(std::string_view command) = nullptr;
   // Whether clients without a call wait for this member to apply entries, as subscribers do.
   std::function<bool()> hasWatchers = {};
+  // The other valid password of a rotation. Empty if there is none.
+  std::function<std::string()> secondPassword = [] { return std::string(); };
+  // Whether each release that knows Settings::maxVersion also knows leases.
+  bool maxVersionHasLeases = false;
   Budgets budgets = {};
   // Whether all commands stay in memory, for a StepListener that needs them.
   bool keepsWholeLog = false;

@@ -9,16 +9,28 @@
 
 namespace raft::runtime {
 
-std::string HostWithPassword::sign(std::string_view text) {
-  if (password_.empty()) return {};
+namespace {
+
+std::string hmacOf(std::string_view text, const std::string& password) {
+  if (password.empty()) return {};
   std::array<unsigned char, EVP_MAX_MD_SIZE> mac = {};
   unsigned int size = 0;
   const auto* bytes = reinterpret_cast<const unsigned char*>(text.data());
-  if (HMAC(EVP_sha256(), password_.data(), static_cast<int>(password_.size()), bytes, text.size(),
+  if (HMAC(EVP_sha256(), password.data(), static_cast<int>(password.size()), bytes, text.size(),
            mac.data(), &size) == nullptr) {
     return {};
   }
   return {mac.begin(), mac.begin() + size};
+}
+
+}  // namespace
+
+std::string HostWithPassword::sign(std::string_view text) { return hmacOf(text, password_); }
+
+std::vector<std::string> HostWithPassword::signWithEach(std::string_view text) {
+  const std::string second = hmacOf(text, serviceSettings.secondPassword());
+  if (second.empty()) return {sign(text)};
+  return {sign(text), second};
 }
 
 std::string HostWithPassword::nonce() {

@@ -2,6 +2,7 @@
 #pragma once
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "node/host.h"
 #include "runtime/options.h"
@@ -20,6 +21,7 @@ class HostWithPassword : public node::Host {
   bool checksCertificates() const override { return hasTls_; }
   // HMAC-SHA-256. Empty if OpenSSL fails: that proves nothing.
   std::string sign(std::string_view text) override;
+  std::vector<std::string> signWithEach(std::string_view text) override;
   std::string nonce() override;
 
  private:

@@ -126,6 +126,32 @@ TEST(TimeStamp, PreventsNeitherSnapshotsNorARecovery) {
   EXPECT_EQ(shown(cluster.start(0).propose("c")), "7");
 }
 
+// A failed load returns the number of unread bytes, which is the same.
+struct StampedCounter {
+  std::string apply(std::string_view) { return std::to_string(++count); }
+  std::string save() const { return std::to_string(++clock) + std::to_string(count); }
+  std::size_t load(std::string_view bytes) {
+    if (!fails) count = bytes.back() - '0';
+    return bytes.size();
+  }
+  int count = 0;
+  static inline int clock = 100'000;
+  static inline bool fails = false;
+};
+
+TEST(TimeStamp, InAStateOfAFixedSizeEndsSnapshotsOnlyIfTheLoadHasFailed) {
+  Cluster<StampedCounter> cluster(1);
+  for (const bool fails : {false, false, true, false}) {
+    StampedCounter::fails = fails;
+    ASSERT_TRUE(cluster.start(0).propose("a"));
+    EXPECT_EQ(cluster[0].snapshot().has_value(), !fails);
+  }
+  EXPECT_EQ(shown(cluster[0].propose("a")), "5");
+  const std::string backup = cluster.scratch / "backup";
+  ASSERT_TRUE(cluster[0].backup(backup));
+  EXPECT_EQ(shown(Replica<StampedCounter>::restore(cluster.options[1], backup)), "ok");
+}
+
 struct Viewing : Journal {
   std::string_view load(std::string_view bytes) { return fails ? bytes : *text = bytes; }
   static inline bool fails = false;

@@ -147,6 +147,11 @@ Result<std::unique_ptr<File>> MemoryFolder::openUncached(const std::string& name
 Result<std::unique_ptr<File>> MemoryFolder::create(const std::string& name) {
   if (!spendOperation()) return failure(name, noPower);
   if (isDue(nameChangesUntilFailure_)) return failedWrite(name, "the creation has failed");
+  if (freeInodes() == 0 && !names_.contains(name)) {
+    std::unexpected<Error> failed = failedWrite(name, "the disk is full");
+    failed.error().code = Error::Code::DiskFull;
+    return failed;
+  }
   change({"", name, std::make_shared<Inode>()});
   return std::make_unique<OpenFile>(*this, name, names_.at(name));
 }

@@ -68,7 +68,14 @@ class MemoryFolder final : public Folder {
   // The unit in which a write tears, at least 1. At first 16.
   void setSectorBytes(std::uint64_t bytes) { sectorBytes_ = bytes; }
   // A write fails at the byte that would take usedBytes() beyond this. At first UINT64_MAX.
-  void setCapacity(std::uint64_t bytes) { capacity_ = bytes; }
+  // create() fails while it has `files` already.
+  void setCapacity(std::uint64_t bytes, std::uint64_t files = UINT64_MAX) {
+    capacity_ = bytes;
+    maxFiles_ = files;
+  }
+  std::uint64_t freeInodes() const {
+    return maxFiles_ > names_.size() ? maxFiles_ - names_.size() : 0;
+  }
   std::uint64_t capacity() const { return capacity_; }
   // Whether File::allocate() works. At first it does.
   void setCanAllocate(bool can) { canAllocate_ = can; }
@@ -135,6 +142,7 @@ class MemoryFolder final : public Folder {
   std::vector<NameChange> unsyncedNames_;
   std::uint64_t sectorBytes_ = 16;
   std::uint64_t capacity_ = UINT64_MAX;
+  std::uint64_t maxFiles_ = UINT64_MAX;
   bool canAllocate_ = true;
   std::uint64_t allocatedBytes_ = 0;
   std::uint64_t crashes_ = 0;

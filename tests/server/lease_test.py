@@ -24,3 +24,7 @@ class LeaseReads(WatchedTest):
         cluster = self.cluster()
         until(lambda: batches_after_read(cluster, "quorum") > 0, "a read by a quorum")
         self.assertEqual(batches_after_read(cluster, "lease"), 0)
+
+    def test_members_that_are_held_at_the_first_version_with_leases_grant_them(self):
+        cluster = self.cluster("--lease-reads", "--max-version", 5)
+        until(lambda: batches_after_read(cluster, "lease") > 0, "a read by a lease")

@@ -120,3 +120,25 @@ class TwoClusters(VolumeTest):
         for member in lost:
             self.expect_refusal(member, "has retired")
         self.assertEqual(survivor.call("SET", "lock", "1", "NX"), "OK")
+
+    def test_a_drill_on_a_stopped_member_leaves_its_cluster_running(self):
+        copy, *others = cluster = self.cluster(*PATIENT)
+        self.assertEqual([each.call("INCR", "n") for each in cluster], [1, 2, 3])
+        copy.stop()
+        done = run("recover", "--yes", "--retire-old-cluster", "--data", copy.data)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertRegex(copy.start().call("SET", "lock", 1, "NX"), "^-CLUSTERDOWN .*For a drill")
+        self.assertEqual([each.call("INCR", "n") for each in others], [4, 5])
+
+    def test_a_lost_site_is_retired_by_the_second_password_of_a_rotation(self):
+        survivor, *lost = cluster = self.cluster(*PATIENT)
+        self.assertEqual([each.call("INCR", "n") for each in cluster], [1, 2, 3])
+        for member, lines in zip(cluster, ("b\nc\n", "a\nb\n", "c\n")):
+            member.kill()
+            file = self.folder / f"password-{member.port}"
+            file.write_text(lines, "utf-8")
+            member.command += ["--password-file", file]
+        run("recover", "--yes", "--retire-old-cluster", "--data", survivor.data)
+        survivor.start()
+        for member in lost:
+            self.expect_refusal(member, "has retired")

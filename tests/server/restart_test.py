@@ -110,18 +110,18 @@ class Versions(WatchedTest, RescueTest):
         held.start("--max-version", 1)
         self.assertEqual(free.call("SET", "x", 1), "OK")
         self.shows(free, {"raftlab_version_in_force": 1, "raftlab_known_version": 6,
-                          'raftlab_member_known_version{member="2"}': 5,
+                          'raftlab_member_known_version{member="2"}': 6,
                           'raftlab_member_allowed_version{member="2"}': 1,
-                          'raftlab_member_allowed_version{member="1"}': 5})
+                          'raftlab_member_allowed_version{member="1"}': 6})
         self.assertRegex(free.call("SETBIT", "bits", 1, 1), "^-ERR .*[Mm]ember 2 ")
         self.assertRegex(admin(free, "status").stdout,
-                         r" 5, held at 1 +\S+\n\nVersion 1 is in force\. .*[Mm]ember 2 ")
+                         r" 6, held at 1 +\S+\n\nVersion 1 is in force\. .*[Mm]ember 2 ")
         self.assertRegex(json.loads(get(free, "/page.json")[1])["whyNotRaised"], "[Mm]ember 2 ")
         status, info = status_of(free), free.info()
-        self.assertEqual((status["version"], status["knownVersion"]), (1, 5))
+        self.assertEqual((status["version"], status["knownVersion"]), (1, 6))
         self.assertEqual([(each["knownVersion"], each["allowedVersion"])
-                          for each in status["members"]], [(5, 5), (5, 1)])
-        self.assertEqual((info["raft_version"], info["raft_known_version"]), ("1", "5"))
+                          for each in status["members"]], [(6, 6), (6, 1)])
+        self.assertEqual((info["raft_version"], info["raft_known_version"]), ("1", "6"))
         self.assertIn("known_version=6,allowed_version=1", info["raft_member2"])
 
         held.stop()
@@ -139,7 +139,7 @@ class Versions(WatchedTest, RescueTest):
         self.assertEqual(self.member(*PATIENT).start().call("SETBIT", "bits", 1, 1), 0)
 
     def test_a_restore_and_a_recovery_keep_the_version(self):
-        for version in (1, 2, 3, 4, 5):
+        for version in range(1, 7):
             member = self.single("--max-version", version, *PATIENT)
             script = "return redis.pcall('SETBIT', 'bits', 1, 1)"
             member.call("EVAL", script, 0)
@@ -166,7 +166,7 @@ class Versions(WatchedTest, RescueTest):
         self.assertEqual(member.call("SETBIT", "bits", 1, 1), 0)
         file, new = self.backup_of(member, "backup"), self.plain_member()
         whole = file.read_bytes()
-        for later in (backup_with_version(whole, 7), with_format(whole, 6)):
+        for later in (backup_with_version(whole, 7), with_format(whole, 7)):
             file.write_bytes(later)
             self.check_newer(file, ((*new.command[1:], "--restore", file), 2))
             self.assertFalse(new.data.exists())

@@ -41,11 +41,12 @@ TEST(ObsoleteFiles, AreOnlyOursThatNobodyNeeds) {
                                          "snapshot-0000000005", "snapshot-0000000006.copy",
                                          "snapshot-0000000007"};
   for (const std::string& name : staying) folder.put(name, "");
-  for (const char* name : {"retired-0000000003", "retired-0000000005", "snapshot-0000000006",
-                           "snapshot-0000000007.saved.tmp", "snapshot-0000000008"})
+  for (const char* name :
+       {"retired-0000000003", "retired-0000000005", "snapshot-0000000006",
+        "snapshot-0000000007.saved.tmp", "snapshot-0000000008", "store-copy.tmp"})
     folder.put(name, "");
   ASSERT_TRUE(removeObsolete(folder, {}));
-  EXPECT_EQ(folder.files().size(), 10U);
+  EXPECT_EQ(folder.files().size(), 11U);
   ASSERT_TRUE(removeObsolete(folder, {.firstRetired = 4,
                                       .useless = {5},
                                       .firstSnapshot = 7,

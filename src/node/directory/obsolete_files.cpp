@@ -16,8 +16,10 @@ const char* whyObsolete(std::string_view name, const NeededFiles& needed) {
     if (std::ranges::count(needed.beingSent, Index{*index}) != 0) return nullptr;
     return *index < needed.firstSnapshot.value ? "a later snapshot replaces it" : nullptr;
   }
-  const bool isUnfinished = name.ends_with(wal::unfinishedSuffix) &&
-                            wal::numberInName(wal::snapshotPrefix, name.substr(0, name.find('.')));
+  const bool isUnfinished =
+      name.ends_with(wal::unfinishedSuffix) &&
+      (name.starts_with("store-copy.") ||
+       wal::numberInName(wal::snapshotPrefix, name.substr(0, name.find('.'))));
   return isUnfinished && !needed.keepsUnfinished ? "nobody will finish it" : nullptr;
 }
 

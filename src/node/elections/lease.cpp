@@ -15,15 +15,16 @@ Duration promiseOf(std::uint64_t microseconds) {
 }
 
 // With maxVersion, the member file must stay readable for a release without leases.
-std::uint64_t microsecondsToPromise(const Settings& settings) {
-  if (!settings.leaseReads || settings.maxVersion) return 0;
+std::uint64_t microsecondsToPromise(const Host& host, const Settings& settings) {
+  const bool isHeld = settings.maxVersion && !host.serviceSettings.maxVersionHasLeases;
+  if (!settings.leaseReads || isHeld) return 0;
   return std::min(settings.electionTimeout, maxPromise).count();
 }
 
 }  // namespace
 
-void Lease::recordPromises(const Settings& settings, Roster& roster) {
-  roster.promiseMicros = std::max(roster.promiseMicros, microsecondsToPromise(settings));
+void Lease::recordPromises(const Host& host, const Settings& settings, Roster& roster) {
+  roster.promiseMicros = std::max(roster.promiseMicros, microsecondsToPromise(host, settings));
 }
 
 Lease::Lease(Host& host, const Settings& settings, Roster& roster, const Server& server,
@@ -37,7 +38,8 @@ Lease::Lease(Host& host, const Settings& settings, Roster& roster, const Server&
       promisedUntil_(inheritedUntil_) {}
 
 void Lease::tick() {
-  if (host_.now() >= inheritedUntil_) roster_.promiseMicros = microsecondsToPromise(settings_);
+  if (host_.now() >= inheritedUntil_)
+    roster_.promiseMicros = microsecondsToPromise(host_, settings_);
   if (!settings_.leaseReads || !server_.isLeader()) return;
   // A new member may get the id of a removed one.
   std::erase_if(grants_, [&](const auto& it) { return !server_.configuration.contains(it.first); });
@@ -48,7 +50,7 @@ void Lease::tick() {
 // A follower that knows its leader has voted in no later term, and asks for no votes. Its clock may
 // stand still in a suspend, which only lengthens the promise.
 void Lease::receive(ServerId from, const LeaseRequest& request) {
-  const std::uint64_t length = microsecondsToPromise(settings_);
+  const std::uint64_t length = microsecondsToPromise(host_, settings_);
   if (length == 0) return;
   if (request.term != server_.currentTerm || server_.leader() != from) return;
   promisedUntil_ = std::max(promisedUntil_, host_.now() + promiseOf(length));

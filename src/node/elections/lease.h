@@ -18,7 +18,7 @@ namespace raft::node {
 class Lease {
  public:
   // A start must call it, and store the roster, before it creates a Lease.
-  static void recordPromises(const Settings& settings, Roster& roster);
+  static void recordPromises(const Host& host, const Settings& settings, Roster& roster);
 
   Lease(Host& host, const Settings& settings, Roster& roster, const Server& server, Links& links);
 

@@ -91,8 +91,9 @@ void Bootstrapper::watchContacts() {
                      isFoundedByAddresses(roster_));
   if (isEmptyFounder && contacts.hasMetOtherCluster())
     standNotBefore_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
-  mayStand_ = !(isEmptyFounder || hasAlwaysBeenAlone(roster_)) ||
-              (contacts.hasTriedAll() && host_.now() >= standNotBefore_);
+  const bool hasWaited = contacts.hasTriedAll() && host_.now() >= standNotBefore_;
+  mayStand_ = (hasWaited || !(isEmptyFounder || contacts.yieldsToOthers())) &&
+              !links_.isLookingForOldCluster();
   std::string sentence = contacts.alarm();
   whyNotServing_ = {Error::Code::OtherCluster, contacts.mustNotServe() ? sentence : ""};
   if (roster_.founders > 1 && server_.currentTerm == Term{0} && !sentence.empty()) {

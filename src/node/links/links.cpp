@@ -108,6 +108,9 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
       return next != Handshake::Next::Close;
     } else if constexpr (std::same_as<Kind, RetireNotice>) {
       return !mustObey(it, link) || deliver(id, link.peer().id, *packet);
+    } else if constexpr (std::same_as<Kind, QuorumNotice>) {
+      if (!link.dialledAddress.empty()) succession_.onAnswer(link.dialledAddress, it);
+      return true;
     } else {
       if constexpr (std::same_as<Kind, VersionReport>) link.versions = it;
       if (handshake.state() == Handshake::State::Opening) return false;
@@ -322,6 +325,7 @@ void Links::tick(const std::vector<std::string>& joiningAddresses) {
   std::map<std::string, std::string> named = lastAddressesToDial();
   std::erase_if(named, [&](const auto& each) { return !missing.insert(each.first).second; });
   std::erase_if(backoffs_, [&](const auto& each) { return !missing.contains(each.first); });
+  continueLook();
   probe(missing);
   if (now >= disputedUntil_) contacts_.endDispute();
   for (auto& [id, link] : links_) {

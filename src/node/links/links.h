@@ -34,7 +34,8 @@ class Links {
     std::function<FirstLogEnd()> firstLogEnd;
     // A second process has claimed to be that member, from that address, while the first answered.
     std::function<void(const MemberRecord&)> duplicateFound;
-    std::function<bool()> hasMoved;  // this member, and its cluster has not confirmed that
+    std::function<bool()> hasMoved;   // this member, and its cluster has not confirmed that
+    std::function<bool()> hasQuorum;  // its cluster, as far as it can tell
   };
   // Who has answered at an address, while one of the two sides is no member.
   struct Answer {
@@ -86,6 +87,7 @@ class Links {
   const std::string& rejectionReason() const { return rejectionReason_; }
   // Whether a peer has done so recently.
   bool isRejected() const { return host_.now() < rejectedUntil_; }
+  bool isLookingForOldCluster() const { return succession_.isLooking(); }
   const Contacts& contacts() const { return contacts_; }
   // For a member that is not admitted: the present member that has its address, or 0. Nothing while
   // it is in touch with no cluster that it asks.
@@ -173,7 +175,9 @@ class Links {
   void noteDispute(const Hello& hello);
 
   // links_succession.cpp
-  void retireSenderOf(const Hello& hello, Link& link);
+  void onOtherCluster(const Hello& hello, Link& link);
+  Link& openCourier(const std::string& address);
+  void continueLook();
   bool mustObey(const RetireNotice& notice, Link& link);
 
   Host& host_;
@@ -196,9 +200,9 @@ class Links {
   std::string rejectionReason_ = {};
   Time rejectedUntil_ = {};
   Time disputedUntil_ = {};
-  Contacts contacts_{settings_, roster_};
   LastAddresses lastAddresses_;
   Succession succession_;
+  Contacts contacts_{settings_, roster_, succession_};
   Time probeAt_ = {};
 };
 

@@ -28,7 +28,7 @@ bool areRivals(const Handshake& accepted, const Handshake& claimant) {
 }  // namespace
 
 void Links::noteHello(Link& link, const Hello& hello) {
-  retireSenderOf(hello, link);
+  if (isOfOtherCluster(roster_, hello)) onOtherCluster(hello, link);
   if (!link.dialledAddress.empty())
     contacts_.onAnswer(link.dialledAddress, isOfSecondCluster(roster_, hello));
   if (hello.from.id != ServerId{0}) contacts_.onMemberAt(link.dialledAddress, hello.cluster);

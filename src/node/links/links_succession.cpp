@@ -1,20 +1,42 @@
 // Carries the packets by which a recovered cluster retires the old one (members/succession.h).
+#include <algorithm>
+
 #include "node/links/links.h"
 #include "node/words.h"
 
 namespace raft::node {
 
-// A member reads nothing after the Hello of another cluster. So the notice precedes the answer to a
+// A member reads nothing after the Hello of another cluster. So a notice precedes the answer to a
 // dialler, and takes a connection of its own to a member that was dialled.
-void Links::retireSenderOf(const Hello& hello, Link& link) {
-  const std::optional<RetireNotice> notice = succession_.noticeFor(hello, link.dialledAddress);
-  if (!notice) return;
-  if (link.dialledAddress.empty()) return append(link, *notice);
-  open(link.dialledAddress, Handshake::Role::Prober);
+void Links::onOtherCluster(const Hello& hello, Link& link) {
+  const std::string& dialled = link.dialledAddress;
+  if (!dialled.empty()) {
+    succession_.onAnswer(dialled, hello);
+  } else if (hello.version >= quorumProtocol && isRecoveredCluster(hello.cluster) &&
+             callbacks_.hasQuorum()) {
+    append(link, QuorumNotice{roster_.cluster});
+  }
+  for (const RetireNotice& notice : succession_.noticesFor(hello, dialled))
+    append(dialled.empty() ? link : openCourier(dialled), notice);
+}
+
+Links::Link& Links::openCourier(const std::string& address) {
+  open(address, Handshake::Role::Prober);
   Link& courier = links_.at(lastId_);
   courier.handshake.refuse();
   courier.out.clear();
-  append(courier, *notice);
+  return courier;
+}
+
+// The look is the first round of probes.
+void Links::continueLook() {
+  if (!succession_.awaitsAnswers() || probeAt_ == Time()) return;
+  if (std::ranges::any_of(links_, [](const auto& each) { return each.second.isProbe(); })) {
+    probeAt_ = host_.now() + settings_.electionTimeout;
+  } else {
+    succession_.endLook();
+    probeAt_ = {};
+  }
 }
 
 bool Links::mustObey(const RetireNotice& notice, Link& link) {

@@ -14,9 +14,10 @@ std::set<std::string> contactsOf(const Settings& settings) {
   return addresses;
 }
 
-Contacts::Contacts(const Settings& settings, const Roster& roster)
+Contacts::Contacts(const Settings& settings, const Roster& roster, const Succession& succession)
     : settings_(settings),
       roster_(roster),
+      succession_(succession),
       addresses_(contactsOf(settings)),
       untried_(addresses_) {}
 
@@ -39,10 +40,14 @@ void Contacts::onAnswer(const std::string& address, bool isOtherCluster) {
   }
 }
 
+bool Contacts::yieldsToOthers() const {
+  return hasAlwaysBeenAlone(roster_) || (succession_.isCopy() && roster_.members.size() == 1);
+}
+
 // A member that is alone does not serve again because of a silence, which may be a partition.
 void Contacts::onNoAnswer(const std::string& address) {
   untried_.erase(address);
-  if (!hasAlwaysBeenAlone(roster_)) ofOtherClusters_.erase(address);
+  if (!yieldsToOthers()) ofOtherClusters_.erase(address);
 }
 
 // The machine of a removed member may serve any other cluster.
@@ -54,12 +59,13 @@ bool Contacts::mayAdmit() const {
   return std::ranges::all_of(ofOtherClusters_, isOfRemoved) && !mustNotServe();
 }
 
-// A recovered member serves beside its old cluster, but not beside another recovered one.
+// A recovered member serves beside its old cluster, unless it spares that, but not beside another recovered one.
 bool Contacts::mustNotServe() const {
   if (hasAlwaysBeenAlone(roster_)) return hasMetOtherCluster();
   const auto isRival = [this](const auto& each) {
-    return isRecoveredCluster(each.second) && !isRecoveredFrom(roster_.cluster, each.second) &&
-           ofOtherClusters_.contains(each.first);
+    const bool isSibling =
+        isRecoveredCluster(each.second) && !isRecoveredFrom(roster_.cluster, each.second);
+    return (isSibling || succession_.spares(each.second)) && ofOtherClusters_.contains(each.first);
   };
   return roster_.members.size() == 1 && (disputedBy_ || std::ranges::any_of(clusters_, isRival));
 }
@@ -82,6 +88,13 @@ std::string Contacts::alarm() const {
   if (!mustNotServe()) {
     return words(found, "No new member is admitted meanwhile. Stop the members of the wrong ",
                  "cluster, and let them join empty. Or correct ", option, ".");
+  }
+  if (succession_.isCopy()) {
+    return words(found,
+                 "This member began while its old cluster had a quorum, so it serves no client. ",
+                 "For a drill, start it without that cluster's addresses. To replace that cluster, "
+                 "stop all members, ",
+                 "and repeat the recovery or restore with the same options.");
   }
   return words(
       found, "This member has always been alone, so it serves no client, and admits no member. ",

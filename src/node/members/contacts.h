@@ -10,6 +10,7 @@
 #include <string>
 
 #include "node/members/roster.h"
+#include "node/members/succession.h"
 
 namespace raft::node {
 
@@ -18,7 +19,7 @@ std::set<std::string> contactsOf(const Settings& settings);
 
 class Contacts {
  public:
-  Contacts(const Settings& settings, const Roster& roster);
+  Contacts(const Settings& settings, const Roster& roster, const Succession& succession);
 
   const std::set<std::string>& addresses() const { return addresses_; }
   // These three ignore other addresses.
@@ -34,6 +35,8 @@ class Contacts {
   bool invites(std::uint64_t cluster) const;
   // Whether it may admit a newcomer. That would end mustNotServe(), perhaps in both clusters.
   bool mayAdmit() const;
+  // Whether this member is alone, and another cluster at these addresses may be the real one.
+  bool yieldsToOthers() const;
   bool hasTriedAll() const { return untried_.empty(); }
   bool hasMetOtherCluster() const { return disputedBy_ || !ofOtherClusters_.empty(); }
   // Whether it is alone, and may be a second cluster beside the real one.
@@ -44,6 +47,7 @@ class Contacts {
  private:
   const Settings& settings_;
   const Roster& roster_;
+  const Succession& succession_;
   std::set<std::string> addresses_;
   std::set<std::string> untried_ = {};
   std::set<std::string> ofOtherClusters_ = {};

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/words.h"
+#include "raft/quorum.h"
 #include "raft/random.h"
 #include "raft/wire.h"
 #include "wal/format.h"
@@ -27,7 +28,8 @@ std::string retirementText(std::uint64_t cluster, std::uint64_t identity) {
 
 Predecessors retiredBy(std::uint64_t cluster, Predecessors all) {
   std::erase_if(all.members, [&](const Predecessor& each) {
-    return each.successor != cluster || !isPrintableAddress(each.address);
+    return (each.successor != cluster && each.successor != cluster + 1) ||
+           !isPrintableAddress(each.address);
   });
   return all;
 }
@@ -55,17 +57,54 @@ wal::Result<> writePredecessors(wal::Folder& folder, const Predecessors& predece
 }
 
 Succession::Succession(Host& host, const Directory& directory, const Roster& roster,
-                       Predecessors predecessors)
+                       Predecessors predecessors, bool hasVoted)
     : host_(host),
       folder_(directory.folder()),
       roster_(roster),
       predecessors_(std::move(predecessors)) {
   for (const std::string& name : directory.namesOf(FileKind::CopiedTo)) copies_.insert(name);
+  if (!predecessors_.members.empty() && roster.members.size() == 1 && !hasVoted)
+    stage_ = Stage::Asking;
+}
+
+bool Succession::spares(std::uint64_t cluster) const {
+  return std::ranges::any_of(predecessors_.members, [&](const Predecessor& each) {
+    return each.cluster == cluster && isSpared(each);
+  });
+}
+
+void Succession::onAnswer(const std::string& address, const QuorumNotice& notice) {
+  if (!awaitsAnswers() || spares(notice.cluster)) return;
+  for (Predecessor& each : predecessors_.members) {
+    if (each.cluster == notice.cluster) ++each.successor;
+  }
+  if (!spares(notice.cluster)) return;
+  needsSave_ = true;
+  host_.report(event::PeerRefused{address,
+                                  "the old cluster still has a quorum there. So this member counts "
+                                  "as a copy, and does not retire it"});
+}
+
+void Succession::endLook() {
+  stage_ = isCopy() ? Stage::Recording : Stage::Settled;
+  needsSave_ |= isCopy();
+}
+
+// An earlier release sends no QuorumNotice, so a majority of the old members stands for one.
+void Succession::onAnswer(const std::string& address, const Hello& hello) {
+  const auto size = static_cast<std::uint32_t>(
+      std::ranges::count(predecessors_.members, hello.cluster, &Predecessor::cluster));
+  if (size == 0 || hello.version >= quorumProtocol || !ServerSet::canHold(hello.from.id)) return;
+  ServerSet& found = answering_[hello.cluster];
+  found.insert(hello.from.id);
+  if (found.size() >= majority(size)) onAnswer(address, QuorumNotice{hello.cluster});
 }
 
 std::set<std::string> Succession::addressesToProbe() const {
   std::set<std::string> addresses;
-  for (const Predecessor& each : predecessors_.members) addresses.insert(each.address);
+  for (const Predecessor& each : predecessors_.members) {
+    if (!isSpared(each)) addresses.insert(each.address);
+  }
   addresses.erase(roster_.self.address);
   return addresses;
 }
@@ -82,22 +121,29 @@ bool Succession::learn(const Predecessors& predecessors) {
 void Succession::tick() {
   if (!std::exchange(needsSave_, false)) return;
   const auto saved = std::make_shared<wal::Result<>>();
-  const auto work = [this, saved] { *saved = writePredecessors(folder_, predecessors_); };
-  host_.run(Worker::Transfer, work, [this, saved] { needsSave_ = !*saved; });
+  const auto work = [this, saved, list = predecessors_] {
+    *saved = writePredecessors(folder_, list);
+  };
+  host_.run(Worker::Transfer, work, [this, saved, endsLook = stage_ == Stage::Recording] {
+    needsSave_ |= !*saved;
+    if (*saved && endsLook) stage_ = Stage::Settled;
+  });
 }
 
-std::optional<RetireNotice> Succession::noticeFor(const Hello& hello,
-                                                  const std::string& dialled) const {
-  if (hello.version < retirementProtocol) return std::nullopt;
-  for (const Predecessor& each : predecessors_.members) {
-    if (each.cluster != hello.cluster) continue;
-    if (each.address != dialled && !hasSecretIdentity(hello.members, each.identity)) continue;
-    return RetireNotice{
-        each.cluster,         each.identity,
-        roster_.self.address, host_.sign(retirementText(each.cluster, each.identity)),
-        each.successor,       each.survivor};
+std::vector<RetireNotice> Succession::noticesFor(const Hello& hello,
+                                                 const std::string& dialled) const {
+  if (isLooking() || spares(hello.cluster) || hello.version < retirementProtocol) return {};
+  const auto old = std::ranges::find_if(predecessors_.members, [&](const Predecessor& each) {
+    return each.cluster == hello.cluster &&
+           (each.address == dialled || hasSecretIdentity(hello.members, each.identity));
+  });
+  if (old == predecessors_.members.end()) return {};
+  std::vector<RetireNotice> notices;
+  for (const std::string& proof : host_.signWithEach(retirementText(old->cluster, old->identity))) {
+    notices.push_back(
+        {old->cluster, old->identity, roster_.self.address, proof, old->successor, old->survivor});
   }
-  return std::nullopt;
+  return notices;
 }
 
 bool Succession::namesOwnCluster(const RetireNotice& notice) const {
@@ -116,8 +162,9 @@ bool Succession::isFromCopy(const RetireNotice& notice, const ServerSet& running
 
 // It compares hashes, so that its time does not tell how much of the proof is right.
 bool Succession::provesPassword(const RetireNotice& notice) const {
-  return hashOf(notice.proof) ==
-         hashOf(host_.sign(retirementText(notice.cluster, notice.identity)));
+  return std::ranges::any_of(
+      host_.signWithEach(retirementText(notice.cluster, notice.identity)),
+      [&](const std::string& proof) { return hashOf(proof) == hashOf(notice.proof); });
 }
 
 }  // namespace raft::node

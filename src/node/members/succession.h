@@ -1,13 +1,17 @@
 // How a recovered cluster retires the one that it replaces, so that the two do not both serve.
 //
-// The recovery notes the old members in a file, which each member passes on to its peers. A member
-// that meets the old cluster sends it a RetireNotice. That must name the identity of an old member,
-// which strangers lack, and prove the password. A cluster in which the recovered member still runs
-// knows that only a copy was recovered, and never obeys that successor.
+// The recovery notes the old members in a file. Before its first election, the successor looks for
+// them. If their cluster has a quorum, nothing was lost: the successor is a copy, as in a drill, and
+// never retires that one. Otherwise each member passes the file on to its peers, and one that meets
+// the old cluster sends it a RetireNotice. That must name the identity of an old member, which
+// strangers lack, and prove a password. A cluster in which the recovered member still runs knows a
+// copy, too, and never obeys it.
 #pragma once
-#include <optional>
+#include <algorithm>
+#include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "node/directory/directory.h"
 #include "node/host.h"
@@ -21,13 +25,25 @@ namespace raft::node {
 wal::Result<Predecessors> readPredecessors(const Directory& directory, std::uint64_t cluster);
 // Replaces the file durably and atomically. It removes the file if there are none.
 wal::Result<> writePredecessors(wal::Folder& folder, const Predecessors& predecessors);
+// Whether its cluster had a quorum. `successor` is then one more than the successor's id, which is
+// even. So a release that does not look retires no such cluster, either.
+inline bool isSpared(const Predecessor& each) { return each.successor % 2 == 1; }
 
 class Succession {
  public:
   Succession(Host& host, const Directory& directory, const Roster& roster,
-             Predecessors predecessors);
+             Predecessors predecessors, bool hasVoted);
 
-  // These are for a member of the successor.
+  // These are for a member of the successor. While it is looking, it must not stand for election.
+  bool isLooking() const { return stage_ != Stage::Settled; }
+  bool awaitsAnswers() const { return stage_ == Stage::Asking; }
+  bool isCopy() const { return std::ranges::any_of(predecessors_.members, isSpared); }
+  bool spares(std::uint64_t cluster) const;
+  // What it has heard at an address that it has dialled.
+  void onAnswer(const std::string& address, const QuorumNotice& notice);
+  void onAnswer(const std::string& address, const Hello& hello);
+  // Each address has answered or failed. Requires awaitsAnswers().
+  void endLook();
   const Predecessors& predecessors() const { return predecessors_; }
   std::set<std::string> addressesToProbe() const;
   // Takes a peer's list. Returns whether it is news.
@@ -35,9 +51,9 @@ class Succession {
   // Saves what it has learnt, until that succeeds.
   void tick();
   void saveAgain() { needsSave_ = !predecessors_.members.empty(); }
-  // The notice for the sender of that Hello, if its cluster is to retire. An identity goes only to
-  // its own address, or to a sender that has named it.
-  std::optional<RetireNotice> noticeFor(const Hello& hello, const std::string& dialled) const;
+  // The notices for the sender of that Hello, one for each password, if its cluster is to retire. An
+  // identity goes only to its own address, or to a sender that has named it.
+  std::vector<RetireNotice> noticesFor(const Hello& hello, const std::string& dialled) const;
 
   // These are for a member of the old cluster, which obeys a stranger if both hold.
   bool namesOwnCluster(const RetireNotice& notice) const;
@@ -47,10 +63,14 @@ class Succession {
   bool isFromCopy(const RetireNotice& notice, const ServerSet& running);
 
  private:
+  enum class Stage : std::uint8_t { Asking, Recording, Settled };
+
   Host& host_;
   wal::Folder& folder_;
   const Roster& roster_;
   Predecessors predecessors_;
+  Stage stage_ = Stage::Settled;
+  std::map<std::uint64_t, ServerSet> answering_ = {};  // of an earlier release, by cluster
   bool needsSave_ = false;
   std::set<std::string> copies_ = {};  // the names of their files
 };

@@ -9,6 +9,7 @@
 #include "node/directory/obsolete_files.h"
 #include "node/offline/rollback.h"
 #include "node/offline/salvage.h"
+#include "node/state/ambiguous_load.h"
 #include "node/state/resume.h"
 #include "node/state/snapshot_stream.h"
 #include "node/state/store_copy.h"
@@ -208,19 +209,24 @@ wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore, Roll
         wal::Error(wal::Error::Code::TooNew,
                    needsVersion(restore.backupPath, restore.version, machine.knownVersion())));
   }
-  bool isDoubtful = false;
-  const wal::Result<bool> isLoaded = loadBlocks(restore.backup, [&](SnapshotSource& source) {
+  const auto load = [&](SnapshotSource& source) {
     machine.version = source.version = restore.version;
-    if (!machine.load(source)) return false;
+    return machine.load(source);
+  };
+  const LoadCalls calls{[&](SnapshotSink& sink) { machine.save(sink); }, load,
+                        [&] { machine.dropState(); }};
+  wal::Result<bool> hasWorked = true;
+  wal::Result<bool> isLoaded = loadBlocks(restore.backup, [&](SnapshotSource& source) {
+    if (!load(source)) return false;
     if (machine.keepsState()) rollback.dismiss();  // the store may be outside the folder
-    const auto save = [&](SnapshotSink& sink) { machine.save(sink); };
-    isDoubtful =
-        source.isAmbiguous && (machine.keepsState() || !savesSameBytes(save, restore.backup));
+    hasWorked =
+        machine.keepsState() ? !source.isAmbiguous : hasLoadWorked(source, restore.backup, calls);
     return true;
   });
+  if (!hasWorked) isLoaded = hasWorked;
   if (!isLoaded)
     return std::unexpected(isLoaded.error().followedBy("Use another copy of the backup."));
-  if (isDoubtful) return std::unexpected(doubtfulLoad());
+  if (!*hasWorked) return std::unexpected(doubtfulLoad());
   if (*isLoaded) return {};
   return std::unexpected(
       wal::Error(wal::Error::Code::Refused,

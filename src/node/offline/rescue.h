@@ -29,7 +29,7 @@ struct Survivor {
   std::string whyUncopied = {};  // see copyStore()
 };
 
-// Changes nothing in the folder, but for the copy of guardStore(). Refuses damage, a member without
+// Changes nothing in the folder, but for the copy of copyStore(). Refuses damage, a member without
 // entries, and entries that only a later program can apply. It needs no member file.
 // `machine` must be new, and outlive the result. Unless `stopBefore` is 0, it applies only the
 // entries before that one, and accepts a log that lacks the others. A snapshot or a store needs

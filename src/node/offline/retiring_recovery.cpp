@@ -25,8 +25,11 @@ wal::Result<std::uint64_t> recoverAndRetire(wal::Folder& folder, Survivor surviv
   if (!read) return std::unexpected(read.error());
   const Predecessors& before = *read;
   Predecessors both = before;
-  for (const Predecessor& each : before.members)
+  for (const Predecessor& each : before.members) {
+    // A copy that has grown into a cluster of its own has no claim on its original.
+    if (isSpared(each) && survivor.roster.members.size() > 1) continue;
     both.members.push_back({successor, each.cluster, each.identity, each.address, each.survivor});
+  }
   for (const MemberRecord& each : survivor.roster.members) {
     if (!isRemoved(each))
       both.members.push_back(

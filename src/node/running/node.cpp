@@ -6,6 +6,7 @@
 #include "node/limits.h"
 #include "node/running/running_node.h"
 #include "raft/assert.h"
+#include "raft/quorum.h"
 
 namespace raft::node {
 
@@ -30,6 +31,14 @@ raft::Settings serverSettings(const Settings& settings, const Budgets& budgets) 
                      .catchUpPatience = timeoutsToCatchUp * timeout}};
 }
 
+// Also during an election.
+bool hasQuorum(const Server& server, const ServerSet& answering) {
+  if (server.configuration.voters.empty()) return false;
+  const std::optional<ServerId> leader = server.leader();
+  return (leader && answering.contains(*leader)) ||
+         isMajority(answering | ServerSet{server.id}, server.configuration);
+}
+
 ServerSet knownIdsOf(const Roster& roster) {
   ServerSet ids;
   for (const MemberRecord& member : roster.members) ids.insert(member.id);
@@ -51,13 +60,16 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
       roster_(std::move(recovered.roster)),
       table_(recovered.state.members()),
       durable_(recovered.log.state()),
-      links_(host, folder, Succession(host, atStart_, roster_, std::move(recovered.predecessors)),
+      links_(host, folder,
+             Succession(host, atStart_, roster_, std::move(recovered.predecessors),
+                        durable_.votedFor.has_value()),
              settings_, roster_, recovered.state.machine().knownVersion(), random_.next(),
              {.watermarks = [this] { return guard_.identity.watermarks(); },
               .firstLogEnd = [this] { return guard_.history.firstLogEnd(); },
               .duplicateFound =
                   [this](const MemberRecord& it) { guard_.identity.onDuplicateFound(it); },
-              .hasMoved = [this] { return guard_.identity.hasMoved(); }}),
+              .hasMoved = [this] { return guard_.identity.hasMoved(); },
+              .hasQuorum = [this] { return hasQuorum(server_, links_.answering()); }}),
       applier_(host, snapshotFolder_, settings_, std::move(recovered.state),
                durable_.snapshot.lastIncludedIndex, recovered.resumed, random_.next(),
                applierCallbacks()),

@@ -213,7 +213,7 @@ Result<std::unique_ptr<Node>> Node::open(const Settings& settings, std::uint64_t
   if (!recovered) return std::unexpected(recovered.error());
   if (const Result<> resumed = resumeStore(settings, host, *recovered); !resumed)
     return std::unexpected(resumed.error());
-  Lease::recordPromises(settings, recovered->roster);
+  Lease::recordPromises(host, settings, recovered->roster);
   wal::Result<> begun = persistStart(*recovered, host);
   if (begun)
     recordIfThrows(folder, machine, [&] { begun = beginStore(settings, host, *recovered); });

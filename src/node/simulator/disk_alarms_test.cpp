@@ -47,6 +47,17 @@ class Disks : public KnownFailure {
   }
 };
 
+TEST_F(Disks, ALackOfInodesRaisesAnAlarmBeforeAWriteFails) {
+  SimulatedMember& member = follower();
+  member.folder.setCapacity(1 << 30, member.folder.files().size() + 5);
+  EXPECT_TRUE(raises(member, DiskNearlyFull));
+  member.folder.setCapacity(1 << 30, 0);
+  EXPECT_TRUE(raises(member, DiskFull));
+  EXPECT_TRUE(member.status().problem.contains("inodes"));
+  member.folder.setCapacity(UINT64_MAX);
+  EXPECT_TRUE(allBecomeWell());
+}
+
 TEST_F(Disks, AWorkerThatHangsRaisesAnAlarmUntilItGoesOn) {
   SimulatedMember& member = follower();
   for (const Worker worker : {Worker::Log, Worker::Transfer, Worker::Machine}) {

@@ -39,6 +39,12 @@ void Nemesis::fillDisk() {
   endDiskFaultLater(member, " has a full disk");
 }
 
+void Nemesis::useUpInodes() {
+  SimulatedMember& member = victim();
+  member.folder.setCapacity(1 << 30, member.folder.files().size() + timeline_.random.below(2));
+  endDiskFaultLater(member, " runs out of inodes");
+}
+
 void Nemesis::endDiskFaultLater(SimulatedMember& member, const std::string& what) {
   const Time until = timeline_.now() + drawDuration(member.name() + what);
   swarm_.countIfRises([&folder = member.folder] {

@@ -108,6 +108,7 @@ class SimulatedMember final : private Host, private Endpoint {
   MachineVersion knownVersion = 1;  // for the next start
   bool hasDigest = true;            // from its next start on
   std::string password = {};        // empty: none
+  std::string secondPassword = {};  // in a rotation
   wal::MemoryFolder folder;
   bool keepsState = false;    // in `store`, from its next start on
   bool losesCommits = false;  // a crash reverts `store`
@@ -203,9 +204,8 @@ class SimulatedMember final : private Host, private Endpoint {
   void report(const node::Event& event) override;
   DiskUsage diskUsage() override;
   bool hasPassword() const override { return !password.empty(); }
-  std::string sign(std::string_view text) override {
-    return password.empty() ? "" : std::to_string(hashWith(hashOf(password), hashOf(text)));
-  }
+  std::string sign(std::string_view text) override { return signWithEach(text).front(); }
+  std::vector<std::string> signWithEach(std::string_view text) override;
   std::string nonce() override { return std::to_string(timeline_.random.next()); }
   void started(const Server& server) override;
   void stepped(const Input& input, const Effects& effects, const Server& server) override;

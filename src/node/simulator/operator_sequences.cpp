@@ -96,10 +96,19 @@ void Operator::loseSite() {
   for (Volume* volume : all) stop(*volume);
   Volume& survivor = *timeline_.oneOf(all);
   recover(survivor);
+  const bool rotates = !survivor.member.password.empty() &&
+                       configurations_[0].password != configurations_[1].password &&
+                       timeline_.oneIn(2);
+  if (rotates) {  // the lost members have missed the end of a rotation
+    const std::string next = words("new", ++passwords_);
+    for (Volume* volume : all) volume->member.secondPassword = next;
+    survivor.member.password = configurationOf(survivor).password = next;
+  }
   start(survivor);
-  wait(timeline_.upTo(2s));
-  for (Volume* volume : all) start(*volume);
+  wait(timeline_.upTo(4s));
+  for (Volume* volume : all) rotates ? launch(*volume) : start(*volume);
   wait(2s);
+  for (Volume* volume : all) volume->member.secondPassword.clear();
 }
 
 // The operator rehearses a recovery on a copy, while production serves.
@@ -109,15 +118,33 @@ void Operator::recoverCopy(bool stopsOriginal) {
   if (all.size() < 3 || !std::ranges::all_of(all, isUp) || !isFree(pool_.back())) return;
   if (volumes_.size() == maxVolumes || oddStarts_ != 0) return;
   wait(4s);  // until a bootstrap is over
+  const auto followsFirst = [first = all[0]->member.status()](const Volume* it) {
+    const Status own = it->member.status();
+    return own.leader && own.cluster == first.cluster;
+  };
+  if (!std::ranges::all_of(all, followsFirst)) return;
+  const Copy& copy = takeCopy(*all[0]);
   if (stopsOriginal) stop(*all[0]);
-  wait(2s);
+  if (stopsOriginal && timeline_.oneIn(2)) {
+    wipe(*all[0]);
+    start(*all[0]);
+  }
+  wait(timeline_.upTo(3s));
   Volume& rehearsal = newVolume(Side::Production, pool_.back());
-  overwrite(rehearsal, takeCopy(*all[0]));
+  overwrite(rehearsal, copy);
   if (!tryToRecover(rehearsal, true)) return;
   rehearsal.member.password = all[0]->member.password;
-  launch(rehearsal);
+  timeline_.oneIn(2) ? launch(rehearsal) : start(rehearsal);
   wait(5s);
-  if (!std::all_of(all.begin() + 1, all.end(), isUp)) timeline_.fail("a drill stops production");
+  if (timeline_.oneIn(2)) {  // the copy must remember what it has found
+    for (Volume* volume : volumesOf(Side::Production)) stop(*volume);
+    launch(rehearsal);
+    wait(timeline_.upTo(4s));
+    for (Volume* volume : all | std::views::drop(1)) start(*volume);
+    wait(4s);
+  }
+  if (!isOver() && !std::all_of(all.begin() + 1, all.end(), isUp))
+    timeline_.fail("a drill stops production");
   wipe(rehearsal);
 }
 

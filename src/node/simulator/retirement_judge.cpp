@@ -9,6 +9,7 @@ namespace raft::node::simulator {
 
 void RetirementJudge::ordered(const Roster& old, Side side, std::uint64_t successor) {
   orders_.push_back({old, side, successor, timeline_.now()});
+  watch(orders_.size() - 1);
 }
 
 bool RetirementJudge::isOrdered(const ClusterKey& cluster) const {
@@ -28,13 +29,32 @@ bool RetirementJudge::isOfCopy(const Order& order) const {
 bool RetirementJudge::retires(const Process& successor, const Process& old) const {
   const SimulatedMember& member = successor.volume.member;
   if (!successor.isUp || successor.volume.lineage.lacksFile) return false;
-  if (member.password != old.volume.member.password) return false;
+  const SimulatedMember& other = old.volume.member;
+  const bool isRotating = !other.secondPassword.empty() && other.secondPassword == member.password;
+  if (member.password != other.password && !isRotating) return false;
   if (memberAt(old.roster.members, member.settings.address) == nullptr) return false;
   return std::ranges::any_of(orders_, [&](const Order& it) {
     return it.old.cluster == old.roster.cluster && isPresentMember(it.old, old.roster.self) &&
-           it.successor == member.status().cluster && member.status().lastApplied != Index{0} &&
-           !isOfCopy(it);
+           it.successor == member.status().cluster && it.hasLed &&
+           member.status().lastApplied != Index{0} && !isOfCopy(it) && !it.mayHaveMetQuorum;
   });
+}
+
+// Until the successor's first election, it may find that the old cluster has a quorum.
+void RetirementJudge::watch(std::size_t number) {
+  Order& order = orders_[number];
+  bool isLooking = false;
+  bool hasQuorum = false;
+  for (const Process& it : processes_) {
+    if (!it.isUp) continue;
+    const Status status = it.volume.member.status();
+    isLooking |= status.cluster == order.successor;
+    order.hasLed |= status.cluster == order.successor && status.role == RoleName::Leader;
+    const bool isOld = status.cluster != order.successor && isOrdered({status.cluster, order.side});
+    hasQuorum |= isOld && (status.leader || !status.noQuorum);
+  }
+  order.mayHaveMetQuorum |= isLooking && hasQuorum;
+  if (!order.hasLed) timeline_.after(10ms, [this, number] { watch(number); });
 }
 
 void RetirementJudge::started(Volume& volume) {

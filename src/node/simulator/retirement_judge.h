@@ -3,7 +3,7 @@
 // - A member retires only if the operator has ordered that for its cluster, on its side.
 // - A member that starts beside the successor, and dials it, serves no client.
 //
-// The recovery of a copy, whose original runs on, has no successor.
+// The recovery of a copy, whose original member or quorum runs on, has no successor.
 #pragma once
 #include <cstdint>
 #include <deque>
@@ -30,6 +30,8 @@ class RetirementJudge {
     Side side;
     std::uint64_t successor;
     Time time;
+    bool hasLed = false;  // the successor
+    bool mayHaveMetQuorum = false;
   };
   struct Process {
     const Volume& volume;
@@ -39,6 +41,7 @@ class RetirementJudge {
     Status last = {};
     const Process* successor = nullptr;  // was up at its start
   };
+  void watch(std::size_t number);
   bool isOrdered(const ClusterKey& cluster) const;
   bool isOfCopy(const Order& order) const;
   bool retires(const Process& successor, const Process& old) const;

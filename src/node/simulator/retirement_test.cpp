@@ -39,6 +39,10 @@ class Retirement : public Members {
     member.callUnchecked({}, 5s, [reply](const Result<std::string>& it) { *reply = it; });
     return cluster.await(reply).has_value();
   }
+  void serveOnce(SimulatedMember& member) {
+    ASSERT_TRUE(member.start() && serves(member));
+    member.crash(Crash::Kill);
+  }
   void expectRetired(SimulatedMember& member) {
     ASSERT_TRUE(stops(member));
     EXPECT_THAT(member.status().problem, testing::HasSubstr("has retired"));
@@ -48,7 +52,9 @@ class Retirement : public Members {
     EXPECT_EQ(started.error().code, Error::Code::Stale);
   }
   void expectToServeBeside(SimulatedMember& other) {
-    ASSERT_TRUE(other.start() && b.start() && c.start());
+    ASSERT_TRUE(other.start());
+    timeline.run(5s);
+    ASSERT_TRUE(b.start() && c.start());
     timeline.run(10s);
     EXPECT_TRUE(serves(b) && serves(c));
   }
@@ -71,6 +77,7 @@ TEST_F(Retirement, TheLostSiteServesNobodyAndKeepsItsDataEvenAfterTwoRecoveries)
 
 TEST_F(Retirement, ItLastsAtAMemberWhoseLastWriteHasFailed) {
   recover(a, true);
+  serveOnce(a);
   ASSERT_TRUE(b.start() && c.start() && serves(b));
   b.folder.setCapacity(0);
   serves(b);
@@ -116,13 +123,63 @@ TEST_F(Retirement, ACopyOfTheSuccessorForStagingRetiresNobodyEvenAfterItsOwnDisa
 TEST_F(Retirement, ARehearsalOnACopyRetiresNobodyEvenWhileItsOriginalIsDownLater) {
   SimulatedMember& copy = cluster.copyOf(a);
   copy.settings.address = cluster.newAddress();
-  expectToServeBeside(a);
   recover(copy, true);
+  serveOnce(copy);  // as behind a firewall
+  expectToServeBeside(a);
   ASSERT_TRUE(copy.start());
   timeline.run(10s);
   EXPECT_TRUE(serves(a) && b.hasReported("from a copy of member 1"));
   for (SimulatedMember* member : {&a, &b, &c, &copy}) member->crash(Crash::PowerCut);
   expectToServeBeside(copy);
+}
+
+TEST_F(Retirement, ADrillRetiresNobodyAndServesOnlyWithoutTheListOfProduction) {
+  ASSERT_TRUE(b.start() && c.start() && serves(b));
+  recover(a, true);
+  for (int starts = 0; starts < 2; ++starts) {
+    ASSERT_TRUE(a.start());
+    EXPECT_FALSE(serves(a));
+    timeline.run(10s);
+    EXPECT_FALSE(serves(a));
+    EXPECT_TRUE(serves(b) && a.hasReported("counts as a copy") && a.hasReported("For a drill"));
+    a.crash(Crash::PowerCut);
+  }
+  for (SimulatedMember* member : {&b, &c}) member->crash(Crash::Kill);
+  a.settings.cluster = {};
+  expectToServeBeside(a);
+  EXPECT_TRUE(serves(a));
+
+  for (SimulatedMember* member : {&b, &c}) member->crash(Crash::Kill);
+  recover(a, true);  // as the alarm says
+  ASSERT_TRUE(a.start() && serves(a) && b.start());
+  expectRetired(b);
+}
+
+TEST_F(Retirement, AMinorityThatStillRunsRetires) {
+  recover(a, true);
+  ASSERT_TRUE(b.start() && a.start() && serves(a));
+  expectRetired(b);
+}
+
+TEST_F(Retirement, ASiteThatWasCutOffWithItsQuorumRetires) {
+  ASSERT_TRUE(b.start() && c.start() && serves(b));
+  recover(a, true);
+  cluster.isolate(a, 6s);
+  ASSERT_TRUE(a.start() && serves(a));
+  expectRetired(b);
+  expectRetired(c);
+}
+
+TEST_F(Retirement, EitherPasswordOfARotationWillDo) {
+  recover(a, true);
+  b.password = "first";
+  a.password = b.secondPassword = "second";
+  c.password = a.secondPassword = "third";
+  ASSERT_TRUE(a.start() && serves(a));
+  for (SimulatedMember* member : {&b, &c}) {
+    ASSERT_TRUE(member->start());
+    expectRetired(*member);
+  }
 }
 
 TEST_F(Retirement, ACopyWithAnotherPasswordRetiresNobody) {

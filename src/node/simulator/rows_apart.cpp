@@ -39,7 +39,7 @@ constexpr auto pairsApart = std::to_array<Apart>({
     {ofServer, {"broken fetch", "outage without names"}, needsOwnClass},
     {ofServer, {"clone", "stale copy"}, "Cluster::copyOf() gives a copy no service"},
     {ofServer,
-     {"stop", "lost site"},
+     {"stop", "drill"},
      "the careless operator forks and drops histories, and the workloads' judges need a single "
      "one"},
     {{"founders with data"}, ofBootstrap, "only `cluster` passes the founders' data on"},
@@ -47,7 +47,7 @@ constexpr auto pairsApart = std::to_array<Apart>({
     {{"unequal timeouts"}, ofNames, needsDefaults},
     {{"unequal workers"}, ofNames, needsDefaults},
     {{"founders with data"},
-     {"stop", "lost site"},
+     {"stop", "drill"},
      "any directory of the operator may found a cluster, so all get the data: seeded stores"},
     {{"seeded stores"},
      {"kill in a sync", "failed sync of a store"},

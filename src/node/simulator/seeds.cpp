@@ -142,13 +142,4 @@ void runChosenSeeds(Runner run, Profile profile, std::uint64_t usual,
   expectMore(counters);
 }
 
-bool findsWith(Runner run, std::initializer_list<std::string> rows, std::string_view failure) {
-  Rows::forced = rows;
-  bool isFound = false;
-  for (std::uint64_t seed = 1; seed <= 1000 && !isFound; ++seed)
-    isFound = run(seed).failure.contains(failure);
-  Rows::forced.clear();
-  return isFound;
-}
-
 }  // namespace raft::node::simulator

@@ -24,7 +24,4 @@ void runChosenSeeds(
     Runner run, Profile profile, std::uint64_t usual = 250,
     const std::function<void(Counters&)>& expectMore = [](Counters&) {});
 
-// Whether one of the first seeds fails with these words, if it has these rows.
-bool findsWith(Runner run, std::initializer_list<std::string> rows, std::string_view failure);
-
 }  // namespace raft::node::simulator

@@ -1,4 +1,4 @@
-// What the swarm reaches, and the faults of the node that its unused rows find.
+// What the swarm reaches.
 #include "node/simulator/swarm.h"
 
 #include <numeric>
@@ -76,12 +76,6 @@ TEST(Rows, GiveEachSettingARunWithEachFaultOrAReason) {
           << "no column has both " << setting.name << " and " << fault.name;
     }
   }
-}
-
-// Once such a fault is fixed, its test fails. Give its row weights then, and delete the test.
-
-TEST(OpenFault, ADrillRetiresProduction) {
-  EXPECT_TRUE(findsWith(runOperator, {"drill"}, "a drill stops production"));
 }
 
 }  // namespace

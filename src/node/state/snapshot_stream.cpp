@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/state/ambiguous_load.h"
 #include "node/state/store_copy.h"
 #include "node/state/store_files.h"
 #include "node/words.h"
@@ -90,26 +91,21 @@ wal::Result<bool> loadPart(wal::Folder& folder, wal::BlockReader& reader,
     return isLoaded;
   }
   if (state.machine().keepsState()) return loadStore(folder, reader, state);
-  return loadBlocks(reader, [&](SnapshotSource& source) {
-    if (!state.load(source)) return false;
-    const auto save = [&](SnapshotSink& sink) { state.save(sink); };
-    state.isDoubtful = source.isAmbiguous && !savesSameBytes(save, reader);
-    return true;
+  const LoadCalls calls{[&](SnapshotSink& sink) { state.save(sink); },
+                        [&](SnapshotSource& source) { return state.load(source); },
+                        [&] { state.resetMachine(); }};
+  wal::Result<bool> hasWorked = true;
+  const wal::Result<bool> isLoaded = loadBlocks(reader, [&](SnapshotSource& source) {
+    return calls.load(source) && (hasWorked = hasLoadWorked(source, reader, calls)).has_value();
   });
+  state.isDoubtful = !hasWorked.value_or(false);
+  return hasWorked ? isLoaded : hasWorked;
 }
 
 }  // namespace
 
 void ByteSum::write(std::string_view bytes) {
   for (const char byte : bytes) value += hashWith(1, static_cast<std::uint8_t>(byte));
-}
-
-bool savesSameBytes(const machine::Machine::Frozen& save, wal::BlockReader& reader) {
-  ByteSum loaded;
-  for (std::uint64_t i = 0; i < reader.blocks(); ++i) loaded.write(reader.block(i).value_or(""));
-  ByteSum saved;
-  save(saved);
-  return saved.value == loaded.value;
 }
 
 wal::Error doubtfulLoad() {

@@ -20,8 +20,6 @@ class ByteSum final : public SnapshotSink {
   std::uint64_t value = 0;
 };
 
-// Whether `save` gives the bytes of the reader, in any order.
-bool savesSameBytes(const machine::Machine::Frozen& save, wal::BlockReader& reader);
 // Why a ReplicatedState that isDoubtful is not saved.
 wal::Error doubtfulLoad();
 

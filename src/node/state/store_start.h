@@ -35,10 +35,10 @@ struct StoreFacts {
   Index snapshotIndex = 0;
   Index markIndex = 0;
   bool hasEntries = false;
-  bool knowsFirst = false;  // the directory of an earlier release does not
-  bool isSeeded = false;
-  bool mayHaveUnmarkedLoad = false;
-  bool mustRewrite = false;  // a sync has failed, and the disk has room
+  bool knowsFirst = false;           // it has store-first-*, unlike that of an earlier release
+  bool isSeeded = false;             // it has store-seeded
+  bool mayHaveUnmarkedLoad = false;  // it lacks store-marked
+  bool mustRewrite = false;          // it has store-syncing, and the disk has room
   // The occasion.
   bool isRecovery = false;
   std::uint32_t newFounders = 0;  // of a cluster that has had no election; else 0

@@ -69,6 +69,7 @@ class DiskSpace {
   std::optional<Sizes> measureAndReserve(Index snapshot, std::uint64_t diskBytes) const;
   void onMeasured(const Sizes& sizes);
   void judgeOwnDisk();
+  void setAlarms(std::uint64_t room, std::uint64_t needed, std::uint64_t freeInodes);
   void judgeCluster();
   void saveEarly();
   std::uint64_t ownRoom() const;
@@ -96,6 +97,7 @@ class DiskSpace {
   bool renewsAllowance_ = false;
   bool isFull_ = false;
   bool isNearlyFull_ = false;
+  bool hasFewInodes_ = false;
   ServerSet failing_ = {};
   std::map<ServerId, Time> fullPeers_ = {};  // when each peer's report expires
   // Each entry since the last measurement or report is subtracted from these.

@@ -20,7 +20,7 @@ namespace raft::node {
 using machine::MemberRecord;
 using raft::operator==;
 
-constexpr std::uint32_t protocolVersion = 8;
+constexpr std::uint32_t protocolVersion = 9;
 constexpr std::uint32_t oldestProtocolVersion = 1;
 constexpr std::uint32_t reportingProtocol = 2;  // adds StatusReport
 // From this one on, a member knows the versions of state machines, and stops at an unknown entry.
@@ -44,6 +44,7 @@ constexpr std::uint32_t healthProtocol = 8;       // adds HealthReport
 constexpr std::uint32_t retirementProtocol = 8;   // adds Predecessors and RetireNotice
 constexpr std::uint32_t leaseProtocol = 8;        // adds LeaseRequest and LeaseGrant
 constexpr std::uint32_t repairProtocol = 8;       // adds SnapshotRequest
+constexpr std::uint32_t quorumProtocol = 9;       // adds QuorumNotice
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -269,14 +270,18 @@ struct SnapshotRequest {  // to the leader of `term`: the sender cannot read tha
   Index index = 0;
 };
 
-using Packet =
-    std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
-                 ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
-                 VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport, PromoteRequest,
-                 PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails, ProcessReport,
-                 AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice,
-                 UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest, FirstLogEnd,
-                 AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore, HealthReport,
-                 Predecessors, RetireNotice, LeaseRequest, LeaseGrant, SnapshotRequest>;
+// From version 9 on.
+struct QuorumNotice {  // precedes the Hello for a recovered cluster (node/members/succession.h)
+  std::uint64_t cluster = 0;  // the sender's, which has a quorum
+};
+
+using Packet = std::variant<
+    Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest, ReadIndexResponse,
+    BlockRequest, BlockResponse, Digest, StatusReport, VersionReport, ReplyHash, ClockReport,
+    SetTimeRequest, DiskReport, PromoteRequest, PasswordChallenge, PasswordResponse, PasswordResult,
+    MemberDetails, ProcessReport, AliveRequest, AliveResponse, DuplicateNotice, Watermarks,
+    StaleNotice, UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest, FirstLogEnd,
+    AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore, HealthReport, Predecessors,
+    RetireNotice, LeaseRequest, LeaseGrant, SnapshotRequest, QuorumNotice>;
 
 }  // namespace raft::node

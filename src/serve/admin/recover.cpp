@@ -41,7 +41,7 @@ This makes the data directory a new cluster of one, with a new ID. It cannot be 
 - Its history is deleted. For an earlier state, or beside a corrupt log, try `raftlab rewind` first.
 - The other members can never join with their old data. Stop them first: if a majority of them
   returns, it continues as the old cluster, with other data. With --retire-old-cluster, they stop
-  when they meet the new one.
+  when they meet the new one, unless it finds them with a quorum at its first start.
 
 If the others can return, start them instead: that loses nothing. If several members survive, run
 `raftlab inspect` on each. The best is the one whose last entry has the highest term and, among

@@ -128,7 +128,7 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   resolveAdvertised(settings);
   member.insecure = settings.insecure;
   member.password = settings.password.line(0);
-  if (flags.maxVersion < redis::Store::machineVersion)  // a held member grants no leases
+  if (flags.maxVersion < redis::Store::machineVersion)
     member.maxVersion = MachineVersion{static_cast<std::uint32_t>(flags.maxVersion)};
   member.setsTimeFromVersion = MachineVersion{2};
   member.fingerprint = redis::luaFingerprint();

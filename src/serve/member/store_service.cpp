@@ -141,6 +141,8 @@ void StoreService::adjust(node::ServiceSettings& settings) {
   settings.reservedEntryBytes = node::maxCommandBytes;
   settings.history = settings_.history;
   settings.onHistory = [this](Duration reach) { sample_.history = reach; };
+  settings.secondPassword = [this] { return shared_.service.secondPassword; };
+  settings.maxVersionHasLeases = settings_.member.maxVersion >= MachineVersion{5};
   settings.isQuick = redis::isQuickRequest;
   settings.hasWatchers = [&service = shared_.service] {
     return service.broker.hasSubscriptions() || service.waiters->blockedCount() != 0;

@@ -220,7 +220,7 @@ class Upgrader(Operator):
 
     def install_pinned(self):
         self.step("Install with the version pinned")
-        rows = [self.adapted(f"... {host}:8001 follower 3 0 ... held at 4 {host}:7001")
+        rows = [self.adapted(f"... {host}:8001 follower 3 0 ... held at 5 {host}:7001")
                 for host in HOSTS[:3]]
         self.type("$ admin status", "...", *rows, "...")
 
