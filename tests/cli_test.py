@@ -305,7 +305,7 @@ class Flags(Cli):
                      "expected one of: solution, "
                      "demo, play, lab, list, show, run, why, grade, hunt, report, "
                      "explore, check, measure, torment, cluster, serve, admin, inspect, recover, "
-                     "rewind, import, export or help")
+                     "restore, rewind, import, export or help")
 
     def test_help_and_version(self):
         for arguments in ((), ("--help",), ("help",)):

@@ -43,7 +43,8 @@ need_developer_tools() {
 
 want_thorough_tools() {
   need slurm || say "going on without: its test is skipped"
-  if [[ $(uname -m) == x86_64 ]]; then need arm64 || say "going on without: ARM64 is skipped"; fi
+  if [[ $(uname -m) != x86_64 ]]; then return; fi
+  need arm64 vm || say "going on without: the tests of ARM64 and systemd are skipped"
 }
 
 # choose <tier> <filter>: the tiers are challenge, standard, all and thorough

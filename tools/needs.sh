@@ -65,7 +65,9 @@ lab   binaryen            wasm-opt                 Binaryen
 lab   node-yaml           /usr/share/nodejs/yaml   the package yaml 2 of npm
 bare  debootstrap         /usr/sbin/debootstrap    debootstrap
 arm64 g++-aarch64-linux-gnu aarch64-linux-gnu-g++  GCC as a cross compiler for ARM64
-arm64 mmdebstrap          mmdebstrap               mmdebstrap
+arm64,vm mmdebstrap       mmdebstrap               mmdebstrap
+vm    qemu-system-x86     qemu-system-x86_64       QEMU for x86-64
+vm    e2fsprogs           /sbin/mke2fs             mke2fs
 codemirror npm            npm                      npm
 cache ccache              ccache                   ccache
 dev   strace              strace                   strace

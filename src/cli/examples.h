@@ -182,6 +182,11 @@ inline constexpr const char* recoverExamples = R"(
 
 It runs the program raftlab-server. More: docs/server/operating.md.)";
 
+inline constexpr const char* restoreExamples = R"(
+  raftlab restore --data raftlab-data monday.backup
+
+It runs the program raftlab-server. More: docs/server/recovering.md.)";
+
 inline constexpr const char* rewindExamples = R"(
   raftlab rewind --data raftlab-data --index 4710 good.backup
 

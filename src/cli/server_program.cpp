@@ -14,8 +14,8 @@ constexpr const char* serverProgram = "raftlab-server";
 
 bool belongsToServer(const std::string& word) {
   return word == "serve" || word == "cluster" || word == "admin" || word == "inspect" ||
-         word == "recover" || word == "rewind" || word == "import" || word == "export" ||
-         word == "torment";
+         word == "recover" || word == "restore" || word == "rewind" || word == "import" ||
+         word == "export" || word == "torment";
 }
 
 // Returns the error, if it returns.

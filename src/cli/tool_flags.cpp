@@ -198,10 +198,11 @@ void addSubcommands(CLI::App& app, Options& options) {
   add("admin", "Show a cluster's status, change its membership, or back it up", adminExamples);
   add("inspect", "Verify a data directory or a backup (read-only)", inspectExamples);
   add("recover", "Force a new cluster from one member after quorum is lost", recoverExamples);
+  add("restore", "Make a backup the data directory of a new cluster", restoreExamples);
   add("rewind", "Write a backup of an earlier state from a data directory (read-only)",
       rewindExamples);
   add("import", "Copy the data of a running Redis or Valkey into a backup", importExamples);
-  add("export", "Copy the data of a backup into an empty Redis or Valkey", exportExamples);
+  add("export", "Copy a backup into empty databases of Redis, Valkey or Raftlab", exportExamples);
   add.heading = "Get help";
   add("help", "Show this help, or that of a subcommand", helpExamples);
 }

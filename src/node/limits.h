@@ -123,8 +123,14 @@ constexpr std::uint64_t reserveStepDivisor = 256;  // divides Settings::reserveB
 constexpr std::uint64_t lowDiskDivisor = 10;
 constexpr std::uint64_t lowDiskBytes = std::uint64_t{512} << 20;
 constexpr std::uint64_t fewInodes = 16;  // so is one with fewer than these
-// The history leaves this part of the disk's spare room free.
-constexpr std::uint64_t historyMarginDivisor = 4;
+// A history leaves this part of the disk free, or lowDiskBytes.
+constexpr std::uint64_t historyMarginDivisor = 20;
+// One that is smaller than this part of the cushion would free no room worth having.
+constexpr std::uint64_t smallHistoryDivisor = 8;
+// An early snapshot that would cost history waits so long, unless the member grows.
+constexpr Duration patienceWithFullDisk = std::chrono::minutes(1);
+constexpr Duration historyScanInterval = std::chrono::seconds(30);  // without a new snapshot
+constexpr std::uint64_t gapChecksPerScan = 4;                       // each reads about one segment
 
 // A commit is stored with the next write, or at the latest so long after the last one.
 constexpr Duration maxCommitDelay = std::chrono::milliseconds(500);

@@ -120,7 +120,8 @@ struct Error {
     // keeps serving and retries. Fix the cause that the message names.
     SnapshotFails,
     // Warning: spare disk space is below half of what the member needs, or below the smaller of 512
-    // MiB and a tenth of the disk, or fewer than 16 inodes are free. Free space before DiskFull follows.
+    // MiB and a tenth of the disk, or fewer than 16 inodes are free. Free space before DiskFull
+    // follows.
     DiskNearlyFull,
     // Alarm, on all members: every quorum of reachable voters includes a full disk. Add no data,
     // and free space on the members that report DiskFull.

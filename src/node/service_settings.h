@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "node/history_reports.h"
 #include "node/limits.h"
 
 namespace raft::node {
@@ -30,7 +31,9 @@ struct ServiceSettings {
   // How long the log, and the snapshot before it, stay for a rewind. 0: only as long as needed.
   Duration history = {};
   // If there is a history, the node tells at each heartbeat how far back it reaches.
-  std::function<void(Duration)> onHistory = [](Duration) {};
+  std::function<void(const HistoryReach&)> onHistory = [](const HistoryReach&) {};
+  // Node::open() may call it, too.
+  std::function<void(const HistoryLoss&)> onHistoryLost = [](const HistoryLoss&) {};
 };
 
 }  // namespace raft::node

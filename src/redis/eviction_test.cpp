@@ -179,13 +179,14 @@ TEST_F(Eviction, AWriteToAnotherDatabaseDisturbsNoWatch) {
 }
 
 TEST_F(Eviction, ALoadedStoreGivesTheSameAgesWhenTheTimeIsSetBack) {
+  restart(5);  // the last version in which that changes any
   context.time += std::chrono::seconds(2);
   fill(1, 0, 5, " EX 100");
   fill(2, 0, 5);
   Store loaded;
   ASSERT_TRUE(loadBytes(loaded, savedBytes(store)));
   for (Store* each : {&store, &loaded})
-    each->onTimeSet(context.time, context.time - std::chrono::seconds(1));
+    each->onTimeSet(context.time, context.time - std::chrono::seconds(1), context.version);
   EXPECT_EQ(loaded.digest(), store.digest());
 }
 

@@ -153,7 +153,8 @@ struct RecoverOptions {
   // If it is not 0, the entry of this index and all later ones are discarded.
   Index stopBefore = 0;
   // Stops the old members permanently, with the code Stale, when they meet the new cluster and it
-  // has their password. They keep their data. A cluster that it finds with a quorum at its first start goes on. Set it after a disaster, and never for staging.
+  // has their password. They keep their data. A cluster that it finds with a quorum at its first
+  // start goes on. Set it after a disaster, and never for staging.
   bool retireOldCluster = false;
   // Receives each warning before the directory changes. Without it, they go to standard error.
   std::function<void(const std::string&)> onWarning = {};

@@ -137,7 +137,7 @@ RestoreTarget examineTarget(const std::string& path, const std::string& data) {
 }
 
 Result<Restored> restoreBackup(const std::string& path, const Options& member,
-                               const node::GetMachine& machine) {
+                               const node::GetMachine& machine, std::uint64_t retiredCluster) {
   const wal::Result<BackupPath> place = BackupPath::of(path);
   if (!place) return refusedBy(place.error());
   const wal::Result<wal::BackupFile> backup = wal::openBackup(*place->folder, place->name);
@@ -156,7 +156,7 @@ Result<Restored> restoreBackup(const std::string& path, const Options& member,
             **folder, machine,
             {*backup->blocks, path, member.address, randomSeed(), backup->header.version,
              member.names, sinceEpochOf<std::chrono::system_clock>(), randomSeed(),
-             hashOfBackup(backup->header), warn});
+             hashOfBackup(backup->header), warn, retiredCluster});
       });
   if (!cluster) return std::unexpected(cluster.error());
   return Restored{backup->header, *cluster};

@@ -30,7 +30,7 @@ RestoreTarget examineTarget(const std::string& path, const std::string& data);
 // Founds a cluster of one in the folder of `member`, which is made if it is missing. A NotDone
 // leaves no new file or folder, but for a copy of the store. It runs on the caller's thread.
 Result<Restored> restoreBackup(const std::string& path, const Options& member,
-                               const node::GetMachine& machine);
+                               const node::GetMachine& machine, std::uint64_t retiredCluster = 0);
 
 // Locks the folder of a stopped member for a recovery, and creates none.
 Result<std::unique_ptr<PosixFolder>> openSurvivor(const std::string& path);

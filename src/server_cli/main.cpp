@@ -26,6 +26,7 @@ std::vector<Subcommand> allSubcommands() {
       adminSubcommand(),
       inspectSubcommand(),
       recoverSubcommand(),
+      restoreSubcommand(),
       rewindSubcommand(),
       transfer::importSubcommand(),
       transfer::exportSubcommand(),

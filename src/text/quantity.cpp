@@ -23,6 +23,7 @@ std::optional<std::uint64_t> microsecondsIn(std::string_view unit) {
   if (unit == "s") return 1'000'000;
   if (unit == "min") return 60'000'000;
   if (unit == "h") return 3'600'000'000;
+  if (unit == "d") return 86'400'000'000;
   return std::nullopt;
 }
 

@@ -11,21 +11,6 @@ namespace raft::wal {
 
 namespace {
 
-Result<EntryId> readBase(Folder& folder, const SegmentHeader& checkpoint) {
-  auto reader = SegmentReader::open(folder, checkpoint, 0);
-  if (!reader) return std::unexpected(reader.error());
-  const auto next = reader->next();
-  if (!next) return std::unexpected(next.error());
-  const std::optional<SegmentReader::Record>& record = *next;
-  const auto writes = record ? decodeBody(record->body) : std::nullopt;
-  if (!writes) return damage(reader->path(), SegmentHeader::bytes, "the record there is broken");
-  for (const Write& write : *writes) {
-    if (write.snapshot)
-      return EntryId{write.snapshot->lastIncludedIndex, write.snapshot->lastIncludedTerm};
-  }
-  return EntryId();
-}
-
 Result<> addSegment(Folder& folder, const SegmentHeader& header, std::span<const Generation> known,
                     std::vector<Generation>& all) {
   if (header.checkpointEnd == 0) {
@@ -47,7 +32,55 @@ Index committedPrefix(const raft::Log& log, EntryId commit) {
   return log.matches(index, commit.term) ? index : log.baseIndex();
 }
 
+// The term with which the segment has last written that entry, or 0 if it has cut the log before
+// it. A snapshot up to that entry sets `entry.term`.
+Result<std::optional<Term>> termIn(Folder& folder, const SegmentHeader& segment, EntryId& entry) {
+  auto reader = SegmentReader::open(folder, segment, 0);
+  if (!reader) return std::unexpected(reader.error());
+  reader->forgetChain();
+  std::optional<Term> found;
+  while (true) {
+    const auto next = reader->next();
+    if (!next) return std::unexpected(next.error());
+    const std::optional<SegmentReader::Record>& record = *next;
+    if (!record) return found;
+    for (const Write& write : decodeBody(record->body).value_or(std::vector<Write>())) {
+      if (write.snapshot && write.snapshot->lastIncludedIndex == entry.index)
+        entry.term = write.snapshot->lastIncludedTerm;
+      if (write.from == Index{0} || write.from > entry.index) continue;
+      const std::uint64_t place = entry.index.value - write.from.value;
+      found = place < write.entries.size() ? write.entries[place].term : Term{0};
+    }
+  }
+}
+
 }  // namespace
+
+Result<EntryId> readBase(Folder& folder, const SegmentHeader& checkpoint) {
+  auto reader = SegmentReader::open(folder, checkpoint, 0);
+  if (!reader) return std::unexpected(reader.error());
+  const auto next = reader->next();
+  if (!next) return std::unexpected(next.error());
+  const std::optional<SegmentReader::Record>& record = *next;
+  const auto writes = record ? decodeBody(record->body) : std::nullopt;
+  if (!writes) return damage(reader->path(), SegmentHeader::bytes, "the record there is broken");
+  for (const Write& write : *writes) {
+    if (write.snapshot)
+      return EntryId{write.snapshot->lastIncludedIndex, write.snapshot->lastIncludedTerm};
+  }
+  return EntryId();
+}
+
+Result<bool> hasEntry(Folder& folder, const Generation& generation, EntryId entry) {
+  for (const SegmentHeader& segment : generation.segments | std::views::reverse) {
+    const auto found = termIn(folder, segment, entry);
+    if (!found && found.error().code == Error::Code::Damaged) return false;
+    if (!found) return std::unexpected(found.error());
+    if (const std::optional<Term>& term = *found)
+      return term != Term{0} && (entry.term == Term{0} || entry.term == term);
+  }
+  return false;
+}
 
 Result<std::vector<Generation>> listGenerations(Folder& folder, std::uint64_t identity,
                                                 std::span<const Generation> known) {

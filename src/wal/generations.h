@@ -22,6 +22,11 @@ Result<std::vector<Generation>> listGenerations(Folder& folder, std::uint64_t id
                                                 std::span<const Generation> known = {});
 // Returns the newest one that may have the entry after `index`, or null.
 const Generation* generationAfter(std::span<const Generation> generations, Index index);
+// Generation::base, from its first segment.
+Result<EntryId> readBase(Folder& folder, const SegmentHeader& checkpoint);
+// Whether a retired generation has that entry; with the term 0, in any term. It reads the segments
+// from the last one back to that entry's.
+Result<bool> hasEntry(Folder& folder, const Generation& generation, EntryId entry);
 
 struct GenerationLog {
   raft::Log log;  // with evicted commands, and with the entries that later snapshots include

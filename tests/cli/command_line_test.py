@@ -8,8 +8,8 @@ from support.cli import ELECTION, PROGRAM, ROOT, Cli, run
 from support.marks import mark
 
 MARK = mark(threads=True)
-OF_THE_SERVER = ("serve", "cluster", "admin", "inspect", "recover", "rewind", "import", "export",
-                 "torment")
+OF_THE_SERVER = ("serve", "cluster", "admin", "inspect", "recover", "restore", "rewind", "import",
+                 "export", "torment")
 
 
 class Quantities(Cli):
@@ -124,8 +124,8 @@ class Server(Cli):
 
     def test_help_lists_the_flags(self):
         for command, flag in zip(OF_THE_SERVER, ("--listen", "--servers", "--server", "--json",
-                                                 "--data", "--index", "--tls-ca", "--tls-ca",
-                                                 "--faults"), strict=True):
+                                                 "--data", "--data", "--index", "--tls-ca",
+                                                 "--tls-ca", "--faults"), strict=True):
             page = self.typed("raftlab", "help", command).stdout
             self.assertIn(f"Usage: raftlab {command}", page)
             self.assertIn(f"\n  {flag} ", page)

@@ -241,6 +241,11 @@ class Chart(HelmTest):
             with self.subTest(name):
                 self.expect_alert("RaftlabBackupOld", series, since, minutes=600)
 
+    def test_a_short_history_raises_an_alert(self):
+        series = {"series": 'raftlab_history_missing_seconds{job="default/store"}',
+                  "values": "0x3 600x9"}
+        self.expect_alert("RaftlabHistoryShort", [series], since=5)
+
     def test_weekly_backups_can_have_their_own_age(self):
         rules = render(ALL_OPTIONS + ",backup.maxAgeHours=170")["PrometheusRule"]
         self.assertIn("> 170 * 3600", json.dumps(rules))

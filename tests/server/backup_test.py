@@ -72,6 +72,20 @@ class Monitoring(BackupTest, WatchedTest):
                   if '"backupSent"' in each]
         self.assertRegex(line, f"17 keys of cluster .*{taken}")
 
+    def test_a_backup_that_admin_cannot_save_does_not_count_and_that_of_any_client_does(self):
+        server = self.single(*PATIENT)
+        metric = "raftlab_last_backup_timestamp_seconds"
+        fill(server, 15, size=1000)
+        self.expect(run(*self.words(server.port), preexec_fn=lambda: resource.setrlimit(
+            resource.RLIMIT_FSIZE, (1000, 1000))), 1, "No backup was saved")
+        until(lambda: backup_threads(server) == 0, "the end of the backup")
+        server.call("SET", "later", 1)
+        self.shows(server, {"raftlab_keys": 17})
+        self.assertEqual(metrics(server)[metric], 0)
+        with server.connect() as client:
+            self.assertEqual(client.call("RAFT", "BACKUP"), sum(map(len, pieces(client))))
+        until(lambda: metrics(server)[metric] > 0, "the metric")
+
 
 class Backup(BackupTest):
     def test_a_follower_gives_every_acknowledged_write_and_a_new_cluster_has_them(self):
@@ -149,6 +163,7 @@ class Backup(BackupTest):
         self.addCleanup(child.kill)
         member = self.enterContext(listener.accept()[0])
         for command, reply in ((["PING"], b"+PONG\r\n"), (["RAFT", "BACKUP"], b":%d\r\n" % size),
+                               (["RAFT", "BACKUP", "HOLD"], b"-ERR syntax error\r\n"),
                                (["RAFT", "BACKUP", "NEXT"], encode(piece)[4:])):
             self.assertEqual(member.recv(len(encode(*command)), socket.MSG_WAITALL),
                              encode(*command))

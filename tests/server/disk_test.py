@@ -3,41 +3,24 @@
 With the privilege, it runs in namespaces of its own: for small disks, and for a network that has
 only loopback, so that no name reaches a resolver. Without it, those tests are skipped.
 """
-import contextlib
-import errno
 import json
 import os
 import pathlib
 import re
 import subprocess
 import time
-import unittest
 
 from runtime.support import Process
+from server.support.disks import SmallDisks, alarms, fill
 from server.support.http import WatchedTest, get, metrics
 from server.support.npm import PACKAGES, need_npm_packages
 from server.support.rescue import inspected, logged, run
-from server.support.servers import PATIENT, encode
+from server.support.servers import encode
 from support import manual
 from support.marks import SLOW, THOROUGH, mark
-from support.process import ROOT, isolate, until
+from support.process import ROOT, until
 
 TRY_AGAIN = 75
-
-
-def fill(disk):
-    """As another program would."""
-    with open(disk / "filler", "ab", buffering=0) as filler:
-        try:
-            while True:
-                filler.write(bytes(1 << 16))
-        except OSError as error:
-            assert error.errno == errno.ENOSPC, error
-
-
-def alarms(member):
-    return {name.split('"')[1] for name, value in metrics(member).items()
-            if name.startswith("raftlab_alarm{") and value}
 
 
 class Names(WatchedTest):
@@ -48,45 +31,6 @@ class Names(WatchedTest):
         self.assertCountEqual(re.findall(r"^\| `(\w+)` \|", table, re.M), labels)
         self.assertCountEqual(re.findall(r'^raftlab_alarm\{name="(\w+)"\}',
                                          get(self.single(), "/metrics")[1], re.M), labels)
-
-
-class SmallDisks(WatchedTest):
-    SIZE = "size=8m"
-
-    @classmethod
-    def setUpClass(cls):
-        if not isolate():
-            raise unittest.SkipTest("this process may not make namespaces")
-
-    def disk(self, path):
-        path.mkdir()
-        subprocess.run(["mount", "-t", "tmpfs", "-o", self.SIZE, "tmpfs", path], check=True)
-        self.mounts.callback(subprocess.run, ["umount", "--lazy", path], check=True)
-        return path
-
-    def setUp(self):
-        super().setUp()
-        self.mounts = contextlib.ExitStack()
-
-    def tearDown(self):
-        self.mounts.close()
-        super().tearDown()
-
-    def member(self, *flags, peer=None):
-        member = super().member(*flags, peer=peer)
-        self.disk(member.data)
-        return member
-
-    def small_cluster(self):
-        cluster = self.cluster("--log-format", "json", *PATIENT)
-        for member in cluster:
-            until((member.data / "reserve").exists, "a reserve")
-        return cluster
-
-    def fill_all(self, cluster):
-        for member in cluster:
-            fill(member.data)
-        until(lambda: all("noRoom" in alarms(each) for each in cluster), "the alarms")
 
 
 @mark(tier=SLOW, sanitizers=False)

@@ -6,6 +6,7 @@ import random
 import re
 import time
 
+from server.support.rescue import run
 from server.support.servers import PATIENT, ServerTest
 from support.marks import THOROUGH, mark
 from support.process import until
@@ -60,7 +61,7 @@ class Garbage(ServerTest):
         self.assertIsNone(self.call("EVAL", script, 0))
         self.assertLess(peak(self.server), self.empty + 48)
 
-    def test_an_idle_member_returns_the_memory_and_drops_its_log(self):
+    def test_an_idle_member_returns_the_memory_and_keeps_what_can_undo_a_flush(self):
         for part in range(12):
             self.assertIsNone(self.call("EVAL", FILL, 0, part, 1000, 4000))
         self.call("SELECT", 1)
@@ -70,7 +71,9 @@ class Garbage(ServerTest):
         filled = int(self.server.info()["raft_commit_index"])
         self.call("FLUSHDB")
         until(lambda: resident(self.server) < self.empty + 16, "the memory")
-        until(lambda: int(self.server.info()["raft_snapshot_index"]) > filled, "a snapshot")
+        done = run("rewind", "--data", self.server.data, "--index", filled, self.folder / "backup")
+        self.assertRegex(done.stdout + done.stderr, "12,?001 keys")
+        self.assertLessEqual(int(self.server.info()["raft_snapshot_index"]), filled)
 
 
 class LargeRequests(ServerTest):

@@ -3,15 +3,12 @@
 upgrade_test.py and upgrade_from_version_1_test.py follow the rolling upgrade.
 """
 
-from server.support.operating import DEPLOYING, OPERATING, SECURITY, Operator
+from server.support.operating import DEPLOYING, OPERATING, RECOVERING, SECURITY, STEPS, Operator
 from server.support.reader import Reader
 from support import manual
 from support.marks import mark
 
 MARK = mark(sanitizers=False)
-RECOVERING = manual.sections(manual.page("server/recovering"))
-# The numbered steps, after their introduction at index 0.
-STEPS = RECOVERING["Recover from a lost quorum"].split("\n### ")
 SELF_SIGNED = r"""
 ```console
 $ openssl rand -hex 24 > password
@@ -53,6 +50,7 @@ class Manual(Operator):
         self.lose_the_quorum_for_a_while()
         self.type("db2,db3# systemctl stop raftlab")
         self.walk(*STEPS)
+        self.type("db1# raftlab inspect /var/lib/raftlab/old.*", "...", "Whole: ...")
 
     def walk(self, *sections):
         for text in sections:
@@ -60,9 +58,9 @@ class Manual(Operator):
         self.check_data()
 
     def drop_one_admin_password(self):
-        """db3 runs without one, until "Renew certificates" installs the configuration again."""
+        """db3 runs without one, until "Renew certificates" restarts it with its configuration."""
         self.type("db3# sed -i '/^admin-password-file/d' /etc/raftlab/raftlab.conf",
-                  "db3# systemctl restart raftlab")
+                  "db3# systemctl restart raftlab", "$ sh equip.sh db3")
         self.ask("db3", "raft snapshot", "(integer) ...")
 
     def check_and_empty_the_teams(self):

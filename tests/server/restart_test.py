@@ -186,5 +186,5 @@ class Versions(WatchedTest, RescueTest):
         refusals = (first.command[1:], 2), (("recover", "--yes", "--data", first.data), 1)
         self.check_newer(first.data, *refusals)
         file = first.data / "member"
-        file.write_bytes(with_format(file.read_bytes(), 6))
+        file.write_bytes(with_format(file.read_bytes(), 7))
         self.check_newer(first.data, *refusals)

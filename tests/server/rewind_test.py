@@ -6,10 +6,9 @@ import re
 import time
 import urllib.request
 
-from server.support.operating import DEPLOYING, SECURITY, Operator
-from server.support.rescue import RescueTest, contents, files_of, fill, run
+from server.support.operating import DEPLOYING, RECOVERING, SECURITY, STEPS, UNDOING, Operator
+from server.support.rescue import RescueTest, contents, files_of, fill, flip, logged, run
 from server.support.servers import PATIENT
-from support import manual
 from support.marks import mark
 from support.process import until
 
@@ -17,26 +16,20 @@ from support.process import until
 @mark(sanitizers=False)
 class Manual(Operator):
     def test_the_steps_undo_a_flush_after_later_writes_a_snapshot_and_a_clean_stop(self):
-        guide = manual.sections(manual.page("server/undoing"))
-        for text in (SECURITY["Create certificates"], *DEPLOYING.values(), guide["Keep a history"]):
+        self.follow(SECURITY["Create certificates"])
+        for text in (*DEPLOYING.values(), UNDOING["Keep a history"]):
             self.follow(text)
         self.check_data()
-        self.ask("db2", "flushall", "OK")
+        self.ask("db2", "flushdb", "OK")
         self.ask("db1", "set later 1", "OK")
-        index = int(re.search(r"ran FLUSHALL \(entry (\d+)", self.units["db1"].log.read_text())[1])
-        steps = re.sub(r"471([01])", lambda found: str(index - 1 + int(found[1])),
-                       guide["Undo a write"]).split("\n### ")
+        steps = self.steps_to_undo_the_last_flush()
         self.follow(steps[1])
         self.type("db1# raftlab admin --settings /etc/raftlab/raftlab.conf snapshot", "...")
         self.ask("db1", "set later 2", "OK")
         self.type("db1,db2,db3# systemctl restart raftlab")
-        self.follow(steps[2] + steps[3])
-        self.follow(guide["Recover only some keys"].replace("--listen 127.0.0.1:7009", ""))
-
-        recovering = manual.sections(manual.page("server/recovering"))
-        numbered = recovering["Recover from a lost quorum"].split("\n### ")
-        restore = recovering["Restore a backup"].split("**2. ")[1].replace("monday", "before")
-        for text in (numbered[2], restore, *numbered[5:]):
+        self.follow(steps[2] + UNDOING["Take the whole cluster back"])
+        restore = RECOVERING["Restore a backup"].split("**2. ")[1].replace("monday", "before")
+        for text in (STEPS[2], restore, *STEPS[5:]):
             self.follow(text)
         self.check_data()
         self.ask("db3", "get later", "(nil)")
@@ -78,6 +71,27 @@ class Rewind(RescueTest):
         self.expect(self.rewind(member), 0, "21 keys")
         self.expect(run("inspect", member.data), 0, "Whole")
         self.assertEqual(files_of(member.data), before)
+
+    def with_two_snapshots(self):
+        member = self.member(*PATIENT)
+        for count in (3, 6):
+            fill(member.start("--history", "7d"), count)
+            member.stop()
+        return member
+
+    def test_errors_name_it_where_it_saves_the_data(self):
+        member = self.with_two_snapshots()
+        flip(max(member.data.glob("snapshot-*")), 200)
+        for words, code in ((member.command[1:], 2), (("inspect", member.data), 1),
+                            (("recover", "--yes", "--data", member.data), 1)):
+            self.expect(run(*words), code, "try `raftlab rewind`")
+        self.expect(self.rewind(member), 0, "7 keys")
+        for each in member.data.glob("retired-*"):
+            each.unlink()
+        self.assertNotIn("try `raftlab rewind`", run("inspect", member.data).stdout)
+
+    def test_a_start_without_the_history_logs_its_loss(self):
+        logged(self.with_two_snapshots().start(), "it has started without --history")
 
     def test_it_reads_a_member_that_is_writing(self):
         member = self.single("--history", "1h", *PATIENT)

@@ -1,8 +1,10 @@
 """The units for systemd and their settings. systemd's tools read them, and systemd need not run.
 """
+import datetime
 import os
 import re
 import shutil
+import socket
 import subprocess
 import unittest
 
@@ -10,7 +12,7 @@ from server.support.http import WatchedTest, get, metrics
 from server.support.servers import PATIENT, PROGRAM
 from server.support.units import BACKUP, MEMBER, TIMER, UNITS, backup_folder, run_backup, values
 from support.marks import mark
-from support.process import until
+from support.process import PATIENCE, until
 
 MARK = mark(sanitizers=False)
 SETTINGS = UNITS / "raftlab.conf"
@@ -40,6 +42,28 @@ class Unit(WatchedTest):
         for unit in (self.folder / MEMBER, self.folder / BACKUP):
             judged = analyze("security", "--offline=true", "--threshold=15", unit)  # out of 100
             self.assertEqual(judged.returncode, 0, judged.stdout)
+
+    def test_the_timer_skips_no_day_when_summer_time_begins(self):
+        for zone, eve in (("Europe/Helsinki", "03-30"), ("Europe/Berlin", "03-30"),
+                          ("Pacific/Chatham", "09-27"), ("America/Santiago", "09-07")):
+            shown = analyze("calendar", "--iterations=3", f"--base-time=2030-{eve} 12:00 UTC",
+                            f"{values('OnCalendar', TIMER)[0]} {zone}").stdout
+            times = [datetime.datetime.fromisoformat(each) for each in
+                     (f"2030-{eve} 12:00:00", *re.findall(r"(2030\S+ \S+) UTC", shown))]
+            self.assertEqual(len(times), 4, shown)
+            for before, after in zip(times, times[1:]):
+                self.assertLessEqual(after - before, datetime.timedelta(hours=24), shown)
+
+    def test_a_member_reports_its_start_without_a_quorum(self):
+        self.assertEqual(values("Type"), ["notify"])
+        listener = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
+        listener.bind(str(self.folder / "notify"))
+        listener.settimeout(PATIENCE)
+        member = self.member("--wait-for-add")
+        member.command[:0] = ["env", f"NOTIFY_SOCKET={self.folder / 'notify'}"]
+        member.launch()
+        self.assertEqual(listener.recv(100), b"READY=1")
+        self.assertEqual(member.call("PING"), "PONG")
 
     def back_up(self, member, wrapper=(), **variables):
         settings = self.folder / "etc/raftlab/raftlab.conf"

@@ -3,8 +3,9 @@
 from server.support.operating import Upgrader
 from server.support.release import server_of
 from server.support.rescue import RescueTest, files_of, run
-from server.support.servers import PROGRAM
+from server.support.servers import PATIENT, PROGRAM
 from server.support.upgrade import Upgrade
+from server.support.volumes import VolumeTest
 from support.marks import SLOW, THOROUGH, mark
 from support.process import until
 
@@ -53,6 +54,30 @@ class FromTheLatestRelease(RecentUpgrade, RescueTest):
     def test_the_way_back_is_open_under_the_highest_version_of_the_release(self):
         self.old_version = self.release_version
         self.check_way_back()
+
+
+class OldSite(VolumeTest):
+    """Members of 0.16.0 do not tell whether they have a quorum."""
+
+    def test_a_majority_outlives_a_drill_and_a_minority_retires_for_a_restore(self):
+        first, second, third = cluster = self.machines(3, *PATIENT)
+        self.intend(cluster)
+        for member in cluster:
+            member.command[0] = server_of("0.16.0")
+        self.start_all(cluster)
+        self.assertEqual(first.call("INCR", "n"), 1)
+        self.run_program("admin", "--server", f"127.0.0.1:{first.port}", "backup", "backup")
+        first.stop()
+        self.run_program("recover", "--yes", "--retire-old-cluster", "--data", first.data)
+        first.command[0] = PROGRAM
+        self.assertRegex(first.start().call("INCR", "n"), "For a drill")
+        self.assertEqual(second.call("INCR", "n"), 2)
+
+        third.kill()
+        self.wipe(first)
+        self.run_program("restore", "--retire-old-cluster", "--data", first.data, "backup")
+        self.assertEqual(first.start().call("GET", "n"), "1")
+        self.expect_end(second, "has retired")
 
 
 class Manual(Upgrader):

@@ -53,3 +53,6 @@ BackupOld:
     time() - (max by (job) (max_over_time(raftlab_last_backup_timestamp_seconds{}[30d])) > 0)
     > {hours} * 3600
   summary: The last complete backup is {{ $value | humanizeDuration }} old. Check the backup job.
+HistoryShort:
+  expr: raftlab_history_missing_seconds{} > 0
+  summary: This member's history is shorter than configured. Unless it is new, see its log.

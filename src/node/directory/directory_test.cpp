@@ -48,7 +48,7 @@ TEST(ObsoleteFiles, AreOnlyOursThatNobodyNeeds) {
   ASSERT_TRUE(removeObsolete(folder, {}));
   EXPECT_EQ(folder.files().size(), 11U);
   ASSERT_TRUE(removeObsolete(folder, {.firstRetired = 4,
-                                      .useless = {5},
+                                      .uselessSegments = {5},
                                       .firstSnapshot = 7,
                                       .lastSnapshot = 7,
                                       .beingSent = {Index{5}},

@@ -14,7 +14,8 @@ using enum FileKind;
 using enum FileRules::Sync;
 
 // Kind, name, when it is synced, whether it bars a restore, purpose, when it appears, when it goes.
-// A file NAME.tmp is unfinished: its writer renames or removes it, or else a start or its next writer.
+// A file NAME.tmp is unfinished: its writer renames or removes it, or else a start or its next
+// writer.
 constexpr auto rows = std::to_array<FileRules>({
     {Member, "member", ByWriter, true, "the member's identity", "at the first start", "never"},
     {Segment, "log-NUMBER", ByWriter, true, "a WAL segment: term, vote and entries",
@@ -36,7 +37,7 @@ constexpr auto rows = std::to_array<FileRules>({
      "when a peer with a host name connects", "never, but it is safe to delete"},
     {Predecessors, "predecessors", AtStart, true,
      "the members of the clusters that this one retires or spares",
-     "at a recovery that retires them, or from a peer", "never"},
+     "at a recovery or restore that retires them, or from a peer", "never"},
     {StoreCopy, "store-copy-NUMBER", AtStart, false, "a backup of what the store had before",
      "before a store that may have other data is used; at most 8", "when you delete it"},
     {Unconfirmed, "unconfirmed", OnRemoval, true,

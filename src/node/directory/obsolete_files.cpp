@@ -8,12 +8,15 @@ namespace raft::node {
 
 const char* whyObsolete(std::string_view name, const NeededFiles& needed) {
   if (const auto number = wal::numberInName(wal::retiredPrefix, name)) {
-    if (std::ranges::count(needed.useless, *number) != 0) return "it is damaged, or copied in full";
+    if (std::ranges::count(needed.uselessSegments, *number) != 0)
+      return "it is damaged, or copied in full";
     return *number < needed.firstRetired ? "no follower or history needs it" : nullptr;
   }
   if (const auto index = wal::numberInName(wal::snapshotPrefix, name)) {
     if (*index > needed.lastSnapshot.value) return "the log has never named it";
     if (std::ranges::count(needed.beingSent, Index{*index}) != 0) return nullptr;
+    if (std::ranges::count(needed.uselessSnapshots, Index{*index}) != 0)
+      return "it is damaged, or an earlier snapshot and the log replace it";
     return *index < needed.firstSnapshot.value ? "a later snapshot replaces it" : nullptr;
   }
   const bool isUnfinished =

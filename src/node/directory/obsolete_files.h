@@ -11,10 +11,12 @@ namespace raft::node {
 
 // By default, all are needed.
 struct NeededFiles {
-  std::uint64_t firstRetired = 0;           // for a follower, or as history
-  std::vector<std::uint64_t> useless = {};  // retired segments that are damaged, or copied in full
-  Index firstSnapshot = 0;                  // that the log on the disk or the history begins with
-  Index lastSnapshot = UINT64_MAX;          // that the log may come to name
+  std::uint64_t firstRetired = 0;  // for a follower, or as history
+  std::vector<std::uint64_t> uselessSegments =
+      {};                                    // retired segments that are damaged, or copied in full
+  Index firstSnapshot = 0;                   // that the log on the disk or the history begins with
+  Index lastSnapshot = UINT64_MAX;           // that the log may come to name
+  std::vector<Index> uselessSnapshots = {};  // of the history: damaged, or larger than their log
   std::vector<Index> beingSent = {};
   bool keepsUnfinished = true;  // a worker may be writing a snapshot
 

@@ -199,7 +199,8 @@ std::optional<Reason> Identity::receive(ServerId, const RetireNotice& notice) {
   links_.broadcast(notice, retirementProtocol);
   return markAsStale(
       Error::Code::Stale,
-      words("A recovery has retired its cluster, and the successor runs at ", notice.successor,
+      words("A recovery or restore has retired its cluster, and the successor runs at ",
+            notice.successor,
             ". To join that, start with an empty data directory. Keep this one: it may have ",
             "writes that the successor lacks. To read them, run ", settings_.names.recover,
             " on a copy."));

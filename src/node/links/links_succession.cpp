@@ -11,7 +11,7 @@ namespace raft::node {
 void Links::onOtherCluster(const Hello& hello, Link& link) {
   const std::string& dialled = link.dialledAddress;
   if (!dialled.empty()) {
-    succession_.onAnswer(dialled, hello);
+    succession_.onAnswer(dialled, hello, contacts_.addresses().size());
   } else if (hello.version >= quorumProtocol && isRecoveredCluster(hello.cluster) &&
              callbacks_.hasQuorum()) {
     append(link, QuorumNotice{roster_.cluster});

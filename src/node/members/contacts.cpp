@@ -59,7 +59,8 @@ bool Contacts::mayAdmit() const {
   return std::ranges::all_of(ofOtherClusters_, isOfRemoved) && !mustNotServe();
 }
 
-// A recovered member serves beside its old cluster, unless it spares that, but not beside another recovered one.
+// A recovered member serves beside its old cluster, unless it spares that, but not beside another
+// recovered one.
 bool Contacts::mustNotServe() const {
   if (hasAlwaysBeenAlone(roster_)) return hasMetOtherCluster();
   const auto isRival = [this](const auto& each) {

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "machine/replicated.h"
 #include "node/words.h"
 #include "raft/quorum.h"
 #include "raft/random.h"
@@ -24,6 +25,20 @@ bool hasSecretIdentity(const std::vector<MemberRecord>& members, std::uint64_t i
 
 std::string retirementText(std::uint64_t cluster, std::uint64_t identity) {
   return words("raftlab retires ", cluster, " ", identity);
+}
+
+// It then stands for all members of its cluster.
+bool isOfBackup(const Predecessor& each) { return each.survivor == ServerId{0}; }
+
+// Whoever gives Settings::cluster the same addresses gets that id again.
+bool hasReusableId(std::uint64_t cluster, const std::vector<MemberRecord>& members) {
+  std::vector<std::string> founders;
+  for (std::uint32_t id = 1; id <= ServerSet::maxServers && machine::find(members, id) != nullptr;
+       ++id) {
+    founders.push_back(machine::find(members, id)->address);
+    if (hashOfAddresses(founders) == cluster) return true;
+  }
+  return false;
 }
 
 Predecessors retiredBy(std::uint64_t cluster, Predecessors all) {
@@ -91,9 +106,11 @@ void Succession::endLook() {
 }
 
 // An earlier release sends no QuorumNotice, so a majority of the old members stands for one.
-void Succession::onAnswer(const std::string& address, const Hello& hello) {
-  const auto size = static_cast<std::uint32_t>(
-      std::ranges::count(predecessors_.members, hello.cluster, &Predecessor::cluster));
+void Succession::onAnswer(const std::string& address, const Hello& hello, std::size_t listedPeers) {
+  std::uint32_t size = 0;
+  for (const Predecessor& each : predecessors_.members) {
+    if (each.cluster == hello.cluster) size += isOfBackup(each) ? listedPeers + 1 : 1;
+  }
   if (size == 0 || hello.version >= quorumProtocol || !ServerSet::canHold(hello.from.id)) return;
   ServerSet& found = answering_[hello.cluster];
   found.insert(hello.from.id);
@@ -103,7 +120,7 @@ void Succession::onAnswer(const std::string& address, const Hello& hello) {
 std::set<std::string> Succession::addressesToProbe() const {
   std::set<std::string> addresses;
   for (const Predecessor& each : predecessors_.members) {
-    if (!isSpared(each)) addresses.insert(each.address);
+    if (!isSpared(each) && !isOfBackup(each)) addresses.insert(each.address);
   }
   addresses.erase(roster_.self.address);
   return addresses;
@@ -134,20 +151,27 @@ std::vector<RetireNotice> Succession::noticesFor(const Hello& hello,
                                                  const std::string& dialled) const {
   if (isLooking() || spares(hello.cluster) || hello.version < retirementProtocol) return {};
   const auto old = std::ranges::find_if(predecessors_.members, [&](const Predecessor& each) {
-    return each.cluster == hello.cluster &&
-           (each.address == dialled || hasSecretIdentity(hello.members, each.identity));
+    if (each.cluster != hello.cluster) return false;
+    if (!isOfBackup(each))
+      return each.address == dialled || hasSecretIdentity(hello.members, each.identity);
+    return !hasReusableId(hello.cluster, hello.members) ||
+           memberAt(hello.members, roster_.self.address) != nullptr;
   });
   if (old == predecessors_.members.end()) return {};
+  const std::uint64_t identity = isOfBackup(*old) ? hello.from.identity : old->identity;
+  // A notice needs a valid id there, of a member that does not run.
+  const ServerId survivor = isOfBackup(*old) ? ServerId{ServerSet::maxServers} : old->survivor;
   std::vector<RetireNotice> notices;
-  for (const std::string& proof : host_.signWithEach(retirementText(old->cluster, old->identity))) {
+  for (const std::string& proof : host_.signWithEach(retirementText(old->cluster, identity)))
     notices.push_back(
-        {old->cluster, old->identity, roster_.self.address, proof, old->successor, old->survivor});
-  }
+        {old->cluster, identity, roster_.self.address, proof, old->successor, survivor});
   return notices;
 }
 
 bool Succession::namesOwnCluster(const RetireNotice& notice) const {
-  return notice.cluster == roster_.cluster && hasSecretIdentity(roster_.members, notice.identity);
+  if (notice.cluster != roster_.cluster || roster_.self.id == ServerId{0}) return false;
+  if (notice.identity != 0) return hasSecretIdentity(roster_.members, notice.identity);
+  return host_.hasPassword() && !hasReusableId(roster_.cluster, roster_.members);
 }
 
 // After a failure, the next notice writes the file again.

@@ -1,11 +1,14 @@
 // How a recovered cluster retires the one that it replaces, so that the two do not both serve.
 //
 // The recovery notes the old members in a file. Before its first election, the successor looks for
-// them. If their cluster has a quorum, nothing was lost: the successor is a copy, as in a drill, and
-// never retires that one. Otherwise each member passes the file on to its peers, and one that meets
-// the old cluster sends it a RetireNotice. That must name the identity of an old member, which
-// strangers lack, and prove a password. A cluster in which the recovered member still runs knows a
-// copy, too, and never obeys it.
+// them. If their cluster has a quorum, nothing was lost: the successor is a copy, as in a drill,
+// and never retires that one. Otherwise each member passes the file on to its peers, and one that
+// meets the old cluster sends it a RetireNotice. That must name the identity of an old member,
+// which strangers lack, and prove a password. A cluster in which the recovered member still runs
+// knows a copy, too, and never obeys it.
+//
+// A backup names no members. So a restored successor looks only at its listed addresses, and its
+// notice names the identity of a member that dials it. Without one, it needs a password.
 #pragma once
 #include <algorithm>
 #include <map>
@@ -41,7 +44,7 @@ class Succession {
   bool spares(std::uint64_t cluster) const;
   // What it has heard at an address that it has dialled.
   void onAnswer(const std::string& address, const QuorumNotice& notice);
-  void onAnswer(const std::string& address, const Hello& hello);
+  void onAnswer(const std::string& address, const Hello& hello, std::size_t listedPeers);
   // Each address has answered or failed. Requires awaitsAnswers().
   void endLook();
   const Predecessors& predecessors() const { return predecessors_; }
@@ -51,8 +54,8 @@ class Succession {
   // Saves what it has learnt, until that succeeds.
   void tick();
   void saveAgain() { needsSave_ = !predecessors_.members.empty(); }
-  // The notices for the sender of that Hello, one for each password, if its cluster is to retire. An
-  // identity goes only to its own address, or to a sender that has named it.
+  // The notices for the sender of that Hello, one for each password, if its cluster is to retire.
+  // An identity goes only to its own address, or to a sender that has named it.
   std::vector<RetireNotice> noticesFor(const Hello& hello, const std::string& dialled) const;
 
   // These are for a member of the old cluster, which obeys a stranger if both hold.

@@ -7,6 +7,7 @@
 
 #include "node/directory/file_kinds.h"
 #include "node/directory/obsolete_files.h"
+#include "node/members/succession.h"
 #include "node/offline/rollback.h"
 #include "node/offline/salvage.h"
 #include "node/state/ambiguous_load.h"
@@ -274,6 +275,12 @@ wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, const GetMachine& g
   founder.needsCommit = machine.keepsState();
   const std::uint64_t cluster =
       std::uint64_t{restore.backupHash} << 32 | (drawCluster(restore.seed) & UINT32_MAX);
+  if (restore.retires != 0) {
+    const Predecessor old{
+        .successor = cluster, .cluster = restore.retires, .address = restore.address};
+    if (auto noted = writePredecessors(folder, {{old}}); !noted)
+      return std::unexpected(noted.error());
+  }
   return bootstrapAlone(folder, founder, Marker::Restore, cluster, **rollback);
 }
 

@@ -58,6 +58,7 @@ struct Restore {
   std::uint64_t identitySeed = seed;
   std::uint32_t backupHash = 0;  // for backupHashOf()
   OnUncopied onUncopied = [](const std::string&) {};
+  std::uint64_t retires = 0;  // the id of a cluster (members/succession.h), or 0
 };
 
 // Makes a new machine, once the folder is known to be empty: that may create its files there.

@@ -162,22 +162,22 @@ wal::Result<> persistStart(Recovered& recovered, Duration wallTime, bool keepsHi
       folder, {.firstSnapshot = keepsHistory ? Index{0} : snapshot, .lastSnapshot = snapshot});
 }
 
-// Spares each snapshot that the log on the disk may name.
-wal::Result<> removeHistory(wal::Folder& folder, std::uint64_t identity) {
-  wal::Result<> removed = removeObsolete(folder, {.firstRetired = UINT64_MAX});
-  if (removed) removed = folder.sync();
-  const auto logs = wal::listGenerations(folder, identity);
-  if (!removed || !logs || logs->empty()) return removed;
-  return removeObsolete(folder, {.firstSnapshot = logs->front().base.index});
-}
-
-// On a full disk, the history gives way.
+// On a full disk, the history gives way as far as needed.
 wal::Result<> persistStart(Recovered& recovered, Host& host) {
   const bool keepsHistory = host.serviceSettings.history != Duration();
-  wal::Result<> result = persistStart(recovered, host.wallTime(), keepsHistory);
-  if (result || result.error().code != wal::Error::Code::DiskFull) return result;
-  if (!removeHistory(*recovered.logFolder, recovered.roster.self.identity)) return result;
-  return persistStart(recovered, host.wallTime(), false);
+  const std::uint64_t identity = recovered.roster.self.identity;
+  const Index snapshot = recovered.log.state().snapshot.lastIncludedIndex;
+  if (!keepsHistory && hasHistory(recovered.directory, identity, snapshot))
+    host.serviceSettings.onHistoryLost({HistoryLoss::Cause::SwitchedOff, snapshot});
+  for (Index reported = 0;;) {
+    wal::Result<> result = persistStart(recovered, host.wallTime(), keepsHistory);
+    if (result || result.error().code != wal::Error::Code::DiskFull) return result;
+    const std::optional<Index> kept = removeOldestHistory(*recovered.logFolder, identity);
+    if (!kept) return result;
+    if (keepsHistory && std::exchange(reported, *kept) != *kept)
+      host.serviceSettings.onHistoryLost({HistoryLoss::Cause::NoRoom, *kept});
+    if (*kept >= snapshot) return persistStart(recovered, host.wallTime(), false);
+  }
 }
 
 // Requires that the member file is durable.

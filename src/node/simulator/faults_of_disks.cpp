@@ -39,6 +39,14 @@ void Nemesis::fillDisk() {
   endDiskFaultLater(member, " has a full disk");
 }
 
+// It is about a third full, so nothing needs to give way.
+void Nemesis::shrinkDisk() {
+  SimulatedMember& member = victim();
+  member.folder.setCapacity((3 * member.folder.usedBytes()) + 40'000);
+  timeline_.after(drawDuration(member.name() + " has a small disk"),
+                  [&member] { member.folder.setCapacity(UINT64_MAX); });
+}
+
 void Nemesis::useUpInodes() {
   SimulatedMember& member = victim();
   member.folder.setCapacity(1 << 30, member.folder.files().size() + timeline_.random.below(2));

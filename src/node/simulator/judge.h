@@ -1,6 +1,7 @@
 // What a judge sees of each member of a seeded run. A violation fails the timeline.
 #pragma once
 #include "node/event.h"
+#include "node/history_reports.h"
 #include "node/result.h"
 #include "node/wire/protocol.h"
 #include "raft/server.h"
@@ -22,6 +23,7 @@ class Judge {
                        const Server& /*server*/) {}
   virtual void sent(const SimulatedMember& /*member*/, const Packet& /*packet*/) {}
   virtual void reported(const SimulatedMember& /*member*/, const Event& /*event*/) {}
+  virtual void lostHistory(const SimulatedMember& /*member*/, const HistoryLoss& /*loss*/) {}
   // A command or a read has failed. `isLate`: its deadline has come.
   virtual void failed(const SimulatedMember& /*member*/, const Error& /*error*/, bool /*isLate*/) {}
 };

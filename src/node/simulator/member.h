@@ -218,6 +218,7 @@ class SimulatedMember final : private Host, private Endpoint {
   void closed(LinkId link, const std::string& why) override;
 
   Result<> open();
+  void onHistoryLost(const HistoryLoss& loss);
   void showPackets(std::string_view bytes);
   template <class M>
   std::unique_ptr<machine::Machine> newMachineOf();

@@ -60,6 +60,7 @@ class Nemesis {
   void failDisk();
   void failStoreSync();
   void fillDisk();
+  void shrinkDisk();
   void useUpInodes();
   void endDiskFaultLater(SimulatedMember& member, const std::string& what);
   void slowDisk();

@@ -73,7 +73,10 @@ class Operator {
   void undoAddition();
   void revertOneVolume();
   void cloneMajority();
-  void loseSite();
+  void loseSite() { replaceSite(&Operator::recover); }
+  void restoreSite() { replaceSite(&Operator::restore); }
+  void replaceSite(void (Operator::*rescue)(Volume&));
+  void restore(Volume& volume);
   void rehearse() { recoverCopy(false); }
   void drill() { recoverCopy(true); }
   void recoverCopy(bool stopsOriginal);

@@ -2,7 +2,9 @@
 #include <algorithm>
 #include <ranges>
 
+#include "node/offline/rescue.h"
 #include "node/simulator/operator.h"
+#include "node/state/snapshot_stream.h"
 
 namespace raft::node::simulator {
 
@@ -90,12 +92,37 @@ void Operator::cloneMajority() {
   wait(3s);
 }
 
-// All members but one are lost, and boot again after its recovery.
-void Operator::loseSite() {
+// Replaces a stopped member by a backup of its state, which retires its cluster.
+void Operator::restore(Volume& volume) {
+  SimulatedMember& member = volume.member;
+  std::unique_ptr<machine::Machine> machine = member.newMachine();
+  const wal::Result<Survivor> old = readSurvivor(member.folder, *machine);
+  if (!old) return;
+  machine->commit({1, 1, 1});
+  wal::MemoryFolder backups;
+  saveSnapshot(backups, 1, 512, [&](SnapshotSink& sink) { machine->save(sink); }).value();
+  const auto backup = wal::openSnapshot(backups, 1).value();
+  Restore order{*backup, "backup", member.settings.address, timeline_.random.next(),
+                machine->version};
+  order.retires = old->roster.cluster;
+  wipe(volume);
+  const auto cluster = restoreAlone(
+      member.folder, [&]() -> auto& { return *(machine = member.newMachine()); }, order);
+  if (!cluster)
+    return timeline_.fail(member.name() + " is not restored: " + cluster.error().message);
+  judge_.retirements().ordered(old->roster, volume.lineage.side, *cluster);
+  timeline_.note(member.name() + " is restored, as the successor");
+  volume.lineage.entries = {StoredEntry{}};
+  volume.lineage.hasGivenId = true;
+  volume.lineage.directory = ++directories_;
+}
+
+// All members but one are lost, and boot again after its recovery or restore.
+void Operator::replaceSite(void (Operator::*rescue)(Volume&)) {
   const std::vector<Volume*> all = volumesOf(Side::Production);
   for (Volume* volume : all) stop(*volume);
   Volume& survivor = *timeline_.oneOf(all);
-  recover(survivor);
+  (this->*rescue)(survivor);
   const bool rotates = !survivor.member.password.empty() &&
                        configurations_[0].password != configurations_[1].password &&
                        timeline_.oneIn(2);

@@ -32,7 +32,10 @@ class KeptHistory : public Simulated {
     }
     Simulated::SetUp();
     keeper = &follower();
-    keeper->serviceSettings.onHistory = [this](Duration it) { reach = it; };
+    keeper->serviceSettings.onHistory = [this](const HistoryReach& it) {
+      reach = it.span;
+      missing = it.missing;
+    };
   }
   // Returns the entry of the value, behind which the keeper then has a snapshot.
   Index writeAndCompact(const std::string& value) {
@@ -57,6 +60,7 @@ class KeptHistory : public Simulated {
 
   SimulatedMember* keeper = nullptr;
   Duration reach = {};
+  Duration missing = {};
 };
 
 TEST_F(KeptHistory, OutlivesSnapshotsAndStopsUntilItsTimeIsOver) {
@@ -89,6 +93,81 @@ TEST_F(KeptHistory, GivesWayBeforeTheDiskFills) {
   EXPECT_THAT(commandAt(entries[35]), HasSubstr("value"));
   EXPECT_GT(reach, 5s);
   EXPECT_LT(reach, 30s);
+  EXPECT_EQ(reach + missing, 60s);
+  EXPECT_TRUE(keeper->hasReported("it needs the disk space"));
+}
+
+TEST_F(KeptHistory, FitsADiskOfFiveTimesTheData) {
+  keeper->contents.ballastBytes = 1'000'000;
+  keeper->folder.setCapacity(5'120'000);
+  writeAndCompact("old");
+  timeline.run(70s);
+  const Index first = writeAndCompact("first");
+  for (int i = 0; i < 5; ++i) writeAndCompact("later");
+  EXPECT_THAT(commandAt(first), HasSubstr("first"));
+  EXPECT_FALSE(keeper->hasReported("history"));
+}
+
+TEST_F(KeptHistory, OutlivesADiskThatAnotherProgramNearlyFills) {
+  keeper->contents.ballastBytes = 50'000;
+  const Index first = writeAndCompact("first");
+  ASSERT_TRUE(write(*keeper));
+  timeline.run(1s);
+  keeper->folder.setCapacity(keeper->folder.usedBytes() + 3000);
+  timeline.run(5s);
+  keeper->folder.setCapacity(UINT64_MAX);
+  EXPECT_THAT(commandAt(first), HasSubstr("first"));
+}
+
+TEST_F(KeptHistory, KeepsNoMoreSnapshotsThanItsLogJustifies) {
+  keeper->contents.ballastBytes = 100'000;
+  std::vector<Index> entries(30);
+  for (Index& entry : entries) entry = writeAndCompact("value");
+  std::uint64_t logBytes = 0;
+  for (const auto& [name, bytes] : keeper->folder.files())
+    logBytes += name.starts_with(wal::retiredPrefix) ? bytes.size() : 0;
+  const std::uint64_t old = numbers(wal::snapshotPrefix).size() - 1;
+  EXPECT_GT(old, 1U);
+  EXPECT_LE(old * 100'000, logBytes);
+  for (const Index entry : entries) EXPECT_THAT(commandAt(entry + 1), HasSubstr("xxx"));
+  EXPECT_EQ(missing, 0s);
+}
+
+TEST_F(KeptHistory, ReportsAGapAndKeepsTheSnapshotAfterIt) {
+  writeAndCompact("first");
+  timeline.run(20s);
+  keeper->crash(Crash::Kill);
+  leader().contents.ballastBytes = 30'000;
+  for (int i = 0; i < 20; ++i) ASSERT_TRUE(write(leader(), std::string(1000, 'x')));
+  ASSERT_TRUE(cluster.await(leader().snapshot(10s)));
+  ASSERT_TRUE(keeper->start());
+  ASSERT_TRUE(eventually([&] { return keeper->hasReported("has caught up from a snapshot"); }));
+  const Index second = writeAndCompact("second");
+  writeAndCompact("third");
+  EXPECT_THAT(commandAt(second), HasSubstr("second"));
+  EXPECT_GT(missing, 45s);
+}
+
+TEST_F(KeptHistory, IsShortOnceItsFirstSnapshotHasRotted) {
+  keeper->contents.ballastBytes = 100'000;
+  writeAndCompact("first");
+  timeline.run(70s);
+  writeAndCompact("second");
+  EXPECT_EQ(missing, 0s);
+  keeper->folder.flipBit(wal::numberedName(wal::snapshotPrefix, numbers(wal::snapshotPrefix)[0]),
+                         700'000);
+  timeline.run(10s);
+  EXPECT_GT(missing, 45s);
+  EXPECT_TRUE(keeper->hasReported("a file is corrupt"));
+  EXPECT_TRUE(keeper->status().alarms.empty());
+}
+
+TEST_F(KeptHistory, AStartWithoutItSaysWhatItDeletes) {
+  writeAndCompact("first");
+  keeper->crash(Crash::Kill);
+  keeper->serviceSettings.history = {};
+  ASSERT_TRUE(keeper->start());
+  EXPECT_TRUE(keeper->hasReported("without --history"));
 }
 
 TEST_F(KeptHistory, GivesWayToASnapshotThatHasGrown) {
@@ -102,11 +181,14 @@ TEST_F(KeptHistory, GivesWayToASnapshotThatHasGrown) {
 }
 
 TEST_F(KeptHistory, GivesWayToAStart) {
-  for (int i = 0; i < 10; ++i) writeAndCompact("value");
+  std::vector<Index> entries(10);
+  for (Index& entry : entries) entry = writeAndCompact("value");
   keeper->crash(Crash::Kill);
   keeper->folder.erase(wal::reserveFileName);
   keeper->folder.setCapacity(keeper->folder.usedBytes());
   EXPECT_TRUE(keeper->start());
+  EXPECT_TRUE(keeper->hasReported("it needs the disk space"));
+  EXPECT_THAT(commandAt(entries[2]), HasSubstr("value"));
 }
 
 TEST_F(KeptHistory, DoesNotGrowByRestarts) {

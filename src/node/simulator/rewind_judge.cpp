@@ -19,13 +19,13 @@ bool canRewind(const SimulatedMember& member) {
 }  // namespace
 
 void RewindJudge::beforeStart(SimulatedMember& member) {
-  noteDiskFault(member);
+  noteRoom(member);
   if (std::exchange(members_[member.number()].applied, 0) != Index{0} && canRewind(member))
     check(member);
 }
 
 void RewindJudge::afterTurn(const SimulatedMember& member) {
-  noteDiskFault(member);
+  noteRoom(member);
   Progress& progress = members_[member.number()];
   if (progress.applied >= progress.known || !canRewind(member) || member.folder.isPowerCut() ||
       !member.runningNode()->hasMachine())
@@ -42,8 +42,9 @@ void RewindJudge::stepped(const SimulatedMember& member, const Effects& effects,
                           const Server& server) {
   if (!member.isChecked) return;
   Progress& progress = members_[member.number()];
-  // A fetched snapshot stands for entries that the member has never had.
-  if (effects.more->restore) progress.excused = std::max(progress.excused, server.log.baseIndex());
+  if (effects.more->restore) progress.fetched = server.log.baseIndex();
+  // A member that begins with a snapshot has never had the history before it.
+  if (progress.stored == Index{0}) progress.excused = std::max(progress.excused, progress.fetched);
   progress.known = std::max(progress.known, server.commitIndex);
   progress.stored = std::max(progress.stored, std::min(server.commitIndex, server.durableIndex));
   Index index = effects.apply.first;
@@ -55,12 +56,30 @@ bool RewindJudge::hasFlippedBit(const SimulatedMember& member) {
   return causes_.hasDamage(member) && !member.folder.flippedFiles().empty();
 }
 
-void RewindJudge::noteDiskFault(const SimulatedMember& member) {
+// Another copy of all its files is more than a member can need, with the margins of a small disk.
+void RewindJudge::noteRoom(const SimulatedMember& member) {
+  const wal::MemoryFolder& folder = member.folder;
+  if (folder.capacity() == UINT64_MAX) return;
+  members_[member.number()].hasLackedRoom |=
+      folder.freeInodes() < 3 || folder.capacity() < (5 * folder.usedBytes() / 2) + 30'000;
+}
+
+void RewindJudge::lostHistory(const SimulatedMember& member, const HistoryLoss& loss) {
+  noteRoom(member);
   Progress& progress = members_[member.number()];
-  if (member.folder.capacity() != UINT64_MAX || hasFlippedBit(member))
-    progress.diskFaultUntil = timeline_.now() + fileCheckInterval;
-  if (timeline_.now() < progress.diskFaultUntil)
-    progress.excused = std::max(progress.excused, progress.known);
+  const auto hasCause = [&] {
+    switch (loss.cause) {
+      case HistoryLoss::Cause::SwitchedOff: return member.serviceSettings.history == 0s;
+      case HistoryLoss::Cause::NoRoom:
+        return progress.hasLackedRoom && causes_.hasCause(member, Error::Code::DiskFull);
+      case HistoryLoss::Cause::Damage: return causes_.hasCause(member, Error::Code::FilesLost);
+      case HistoryLoss::Cause::Fetch: break;
+    }
+    return !member.isChecked || loss.before == progress.fetched;
+  };
+  if (!hasCause()) timeline_.fail(member.name() + " reports without cause: " + sentenceOf(loss));
+  ++timeline_.counters["losses of history"];
+  progress.excused = std::max(progress.excused, loss.before);
 }
 
 void RewindJudge::noteCommit(Index index, const Entry& entry) {

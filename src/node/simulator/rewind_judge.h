@@ -1,5 +1,6 @@
 // Rewinds copies of the members' folders, before a start and now and then. Each must give the state
 // that the members had at that index or time, and must reach as far back as the history promises.
+// Only a loss that the member reports, with a cause that the run has given, shortens that.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -20,19 +21,21 @@ class RewindJudge final : public Judge {
   void afterTurn(const SimulatedMember& member) override;
   void stepped(const SimulatedMember& member, const Effects& effects,
                const Server& server) override;
+  void lostHistory(const SimulatedMember& member, const HistoryLoss& loss) override;
 
  private:
   // The highest of all of a member's steps, which the judges of Raft have checked.
   struct Progress {
-    Index known = 0;           // as committed
-    Index stored = 0;          // known, and durable at that member
-    Index applied = 0;         // by its present process
-    Index excused = 0;         // the history up to there may be gone
-    Time diskFaultUntil = {};  // with the time to notice its end
+    Index known = 0;    // as committed
+    Index stored = 0;   // known, and durable at that member
+    Index applied = 0;  // by its present process
+    Index excused = 0;  // the history up to there may be gone
+    Index fetched = 0;
+    bool hasLackedRoom = false;
   };
 
   bool hasFlippedBit(const SimulatedMember& member);
-  void noteDiskFault(const SimulatedMember& member);
+  void noteRoom(const SimulatedMember& member);
   void noteCommit(Index index, const Entry& entry);
   void check(const SimulatedMember& member);
   Index checkAt(const SimulatedMember& member, const RewindTarget& target, bool mustReach,

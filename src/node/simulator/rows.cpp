@@ -98,6 +98,7 @@ const Row Rows::faults_[] = {
   {"failed change of a name",  { 30,   0,   0,  15,   0,  15}, &Nemesis::failNameChange},
   {"snapshot that stays",      { 50,  15,   0,  15,   0,  15}, &Nemesis::failRemoval},
   {"full disk",                { 50,   0,   0,  15,   0,  15}, &Nemesis::fillDisk},
+  {"small disk",               { 25,   0,   0,  10,   0,  15}, &Nemesis::shrinkDisk},
   {"no inodes",                { 20,   0,   0,  10,   0,  15}, &Nemesis::useUpInodes},
   {"slow disk",                { 50,   0,   0,  15,  15,  15}, &Nemesis::slowDisk},
   {"stalled worker",           { 50,   0,   0,  15,  15,  50}, &Nemesis::stallWorker},
@@ -162,6 +163,7 @@ const Row Rows::faults_[] = {
   {"reverted volume",          {  0,  13,   0,   0,   0,   0}, &Operator::revertOneVolume},
   {"cloned majority",          {  0,   6,   0,   0,   0,   0}, &Operator::cloneMajority},
   {"lost site",                {  0,   6,   0,   0,   0,   0}, &Operator::loseSite},
+  {"restored site",            {  0,   6,   0,   0,   0,   0}, &Operator::restoreSite},
   {"drill",                    {  0,  12,   0,   0,   0,   0}, &Operator::drill},
 };
 // clang-format on

@@ -52,7 +52,7 @@ TEST(Seeded, RunsContainEachKindOfPacketAlarmAndFile) {
   Swarm::guest = &list;
   for (std::uint64_t seed = 1; seed <= 250 && !list.lacking.empty(); ++seed) {
     runSeed(seed);  // these have the rarest kinds
-    if (seed <= 80) runOperator(seed);
+    runOperator(seed);
     if (seed > 10) continue;
     for (const Runner run : {runSlowly, runWithStores, runWithLeases}) run(seed);
   }

@@ -49,7 +49,10 @@ class DiskSpace {
   // Whether the disk can afford files that a start would not need.
   bool hasSpareRoom() const { return !isFull_ && !isNearlyFull_; }
   bool hasRoomForRetired() const { return roomForRetired() > sizes_.retired; }
+  // UINT64_MAX unless the member needs some of the history's room.
   std::uint64_t roomForHistory() const;
+  // A save or a fetch has met a full disk.
+  void onSnapshotLacksRoom();
 
   // The size of the files that a start would read, at the last measurement.
   std::uint64_t dataBytes() const { return sizes_.snapshot + sizes_.log; }
@@ -74,6 +77,12 @@ class DiskSpace {
   void saveEarly();
   std::uint64_t ownRoom() const;
   std::uint64_t roomForRetired() const;
+  std::uint64_t spareForHistory() const;
+  std::uint64_t negligibleBytes() const { return sizes_.cushion / smallHistoryDivisor; }
+  bool usesReserve() const { return host_.now() < fullUntil_ || !sizes_.isReserveWhole; }
+  bool hasGrown() const {
+    return neededBytes() + sizes_.retired > bytesBeforeShortage_ + negligibleBytes();
+  }
   std::uint64_t neededBytes() const {
     return (2 * (dataBytes() + unreservedBytes_)) + sizes_.cushion;
   }
@@ -92,6 +101,10 @@ class DiskSpace {
   std::uint64_t unreservedBytes_ = 0;          // entries for which the reserve has not grown yet
   std::uint64_t bytesUntilFull_ = UINT64_MAX;  // counts down as entries are written
   std::uint64_t spareBytes_ = UINT64_MAX;      // beyond what the member needs
+  std::uint64_t bytesBeforeShortage_ = 0;      // the need and the history, when both last had room
+  std::uint64_t roomAfterFailure_ = 0;
+  Time snapshotLacksRoomUntil_ = {};
+  Time hadRoomAt_ = host_.now();
   Time saveNotBefore_ = {};
   Time fullUntil_ = {};  // at least, since the log has met a full disk
   bool renewsAllowance_ = false;

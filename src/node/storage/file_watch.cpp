@@ -22,6 +22,7 @@ struct FoundFiles {
   wal::Result<> records = {};
   wal::Result<> snapshot = {};
   std::optional<wal::RetiredScrub::Flaw> retired = {};
+  std::optional<OldSnapshotScrub::Flaw> oldSnapshot = {};
   bool mayRepair = false;  // set if the log is not whole
   bool lacksMemberFile = false;
 };
@@ -141,6 +142,8 @@ void FileWatch::tick(std::uint64_t identity) {
     const std::uint64_t bytes = blocksPerFileCheck * settings_.blockBytes;
     found->records = logScrub_.step(disk, identity, records, bytes);
     found->retired = retiredScrub_.step(disk, identity, bytes);
+    if (host_.serviceSettings.history != Duration())
+      found->oldSnapshot = snapshotScrub_.step(disk, snapshot);
   };
   host_.run(Worker::Transfer, work, [this, found, snapshot] {
     lookAt_ = host_.now() + fileCheckInterval;
@@ -149,15 +152,22 @@ void FileWatch::tick(std::uint64_t identity) {
       callbacks_.memberFileDamaged();
     if (reportIfDamaged(found->records)) log_.repair();
     if (found->memberFile && found->records) judgeLog(found->log, found->mayRepair);
-    if (const auto& flaw = found->retired) onRetiredFlaw(*flaw);
+    if (const auto& flaw = found->retired) onFlaw(*flaw);
+    if (const auto& flaw = found->oldSnapshot) onFlaw(*flaw);
     if (!found->snapshot) callbacks_.snapshotUnreadable(snapshot, found->snapshot.error());
   });
 }
 
-void FileWatch::onRetiredFlaw(const wal::RetiredScrub::Flaw& flaw) {
+void FileWatch::onFlaw(const wal::RetiredScrub::Flaw& flaw) {
   if (flaw.damage && found_.empty())
     setAlarm(flaw.damage->message + " This member removes the file. Check its disk.");
   callbacks_.retiredDamaged(flaw.segment);
+}
+
+void FileWatch::onFlaw(const OldSnapshotScrub::Flaw& flaw) {
+  if (found_.empty())
+    setAlarm(flaw.damage.message + " This member removes the file. Check its disk.");
+  callbacks_.oldSnapshotDamaged(flaw.snapshot);
 }
 
 // The log replaces files during a look, so only the second bad one in a row counts.

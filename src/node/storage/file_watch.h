@@ -11,6 +11,7 @@
 #include "node/alarms.h"
 #include "node/settings.h"
 #include "node/storage/log_queue.h"
+#include "node/storage/snapshot_scrub.h"
 #include "wal/log_scrub.h"
 
 namespace raft::node {
@@ -23,6 +24,7 @@ class FileWatch {
     std::function<void()> memberFileDamaged;
     std::function<void()> filesDeleted;  // the member file, and so perhaps all
     std::function<void(std::uint64_t segment)> retiredDamaged;
+    std::function<void(Index)> oldSnapshotDamaged;
   };
 
   FileWatch(Host& host, const Settings& settings, wal::Folder& folder, LogQueue& log,
@@ -42,7 +44,8 @@ class FileWatch {
  private:
   void setAlarm(std::string sentence);
   void judgeLog(const wal::Result<>& checked, bool mayRepair);
-  void onRetiredFlaw(const wal::RetiredScrub::Flaw& flaw);
+  void onFlaw(const wal::RetiredScrub::Flaw& flaw);
+  void onFlaw(const OldSnapshotScrub::Flaw& flaw);
   bool reportIfDamaged(const wal::Result<>& scrubbed);
 
   Host& host_;
@@ -51,8 +54,9 @@ class FileWatch {
   LogQueue& log_;
   Alarms& alarms_;
   Callbacks callbacks_;
-  wal::LogScrub logScrub_ = {};  // only the worker touches these two
+  wal::LogScrub logScrub_ = {};  // only the worker touches these three
   wal::RetiredScrub retiredScrub_ = {};
+  OldSnapshotScrub snapshotScrub_ = {};
   Time lookAt_ = {};  // Time::max() while it looks
   std::uint64_t looks_ = 0;
   bool hasLogFailed_ = false;

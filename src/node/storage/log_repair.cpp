@@ -69,11 +69,14 @@ void Storage::onSnapshotRequest(ServerId from, Index index) {
 // The core installs only a snapshot that its log lacks. Any other is a compaction to it.
 void Storage::onFetched(const Envelope& install) {
   if (!node_.isActive()) return;
-  node_.step(install);
   const Index index = std::get<InstallSnapshot::Request>(install.message).lastIncludedIndex;
+  const bool hadEntries = server_.log.lastIndex() != Index{0};
+  if (node_.step(install).more->restore && hadEntries)
+    retention_.onLoss({HistoryLoss::Cause::Fetch, index});
   if (!wantsSnapshot(index) || index > server_.commitIndex) return;
   applier_.restore(index, server_.log.term(index));
   callbacks_.willLoad(index);
+  retention_.onLoss({HistoryLoss::Cause::Damage, index});
   node_.step(Compact{index});
 }
 

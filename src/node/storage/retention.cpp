@@ -9,95 +9,120 @@
 
 namespace raft::node {
 
+// A scan may give up any snapshot but the first, so the first stays the same meanwhile.
 void Retention::tick(Duration now, Duration entriesTime, std::uint64_t roomBytes) {
-  if (!isOn()) return;
-  if (roomBytes == 0) giveWay();
-  while (kept_.size() > 1 && kept_[1].point.snapshot <= first_.snapshot) kept_.pop_front();
-  const Duration oldest = std::min(now, entriesTime) - host_.serviceSettings.history;
-  const auto isOldEnough = [&](const Kept& each) { return each.point.time <= oldest; };
-  while (kept_.size() > 1 &&
-         (kept_[0].bytes > roomBytes || std::any_of(kept_.begin() + 1, kept_.end(), isOldEnough)))
-    kept_.pop_front();
-  if (!kept_.empty() && kept_[0].point.snapshot >= first_.snapshot) first_ = kept_[0].point;
-  const auto usable = std::ranges::find_if(
-      kept_, [&](const Kept& it) { return it.point.snapshot >= first_.snapshot; });
-  const Duration since = usable == kept_.end() ? Duration() : usable->point.time;
-  const Duration reach = since == Duration() ? Duration() : now - since;
-  host_.serviceSettings.onHistory(std::max(reach, Duration()));
+  if (!isOn() || isScanning_) return;
+  dropOld(std::min(now, entriesTime) - host_.serviceSettings.history);
+  makeRoom(roomBytes);
+  if (!files_.parts.empty() || isBlind_) host_.serviceSettings.onHistory(reachAt(now));
   scanIfDue();
 }
 
-void Retention::onDamaged(std::uint64_t segment) {
-  if (!isOn() || segment >= log_.firstSegment()) return;
-  // After a failure, the scrub finds the file again.
-  const auto work = [this, segment] {
-    std::ignore = removeObsolete(folder_, {.useless = {segment}});
+void Retention::dropFirstPart() {
+  files_.parts.pop_front();
+  first_ = files_.parts.front().point;
+}
+
+// The files before `first_` are given up already.
+void Retention::dropOld(Duration oldest) {
+  const auto mayBeFirst = [&](const HistoryFiles::Part& it) {
+    return it.point.time <= oldest || it.point.snapshot == first_.snapshot;
   };
-  host_.run(Worker::Transfer, work, [this] { scanned_ = {}; });
+  while (std::ranges::any_of(files_.parts | std::views::drop(1), mayBeFirst)) dropFirstPart();
+}
+
+void Retention::makeRoom(std::uint64_t roomBytes) {
+  const Index before = first_.snapshot;
+  while (files_.parts.size() > 1 && files_.parts.front().bytes > roomBytes) dropFirstPart();
+  // Without a scan, it cannot tell the old files apart.
+  if (isBlind_ && files_.parts.size() <= 1 && roomBytes != UINT64_MAX) first_ = present();
+  if (first_.snapshot != before) onLoss({HistoryLoss::Cause::NoRoom, first_.snapshot});
+}
+
+// A restored cluster begins with snapshot 1.
+HistoryReach Retention::reachAt(Duration now) const {
+  const Duration wanted = host_.serviceSettings.history;
+  std::optional<RestorePoint> since;
+  for (const HistoryFiles::Part& part : files_.parts) {
+    if (part.point.snapshot >= first_.snapshot && (!since || part.followsGap)) since = part.point;
+  }
+  if (!since) return {.missing = wanted};
+  const Duration span =
+      since->time == Duration() ? Duration() : std::max(now - since->time, Duration());
+  return {span, since->snapshot <= Index{1} ? Duration() : wanted - std::min(wanted, span)};
+}
+
+void Retention::onLoss(const HistoryLoss& loss) const {
+  if (isOn()) host_.serviceSettings.onHistoryLost(loss);
+}
+
+// After a failure, the scrub finds the file again.
+void Retention::onSegmentDamaged(std::uint64_t segment) {
+  if (!isOn() || segment >= log_.firstSegment()) return;
+  onLoss({HistoryLoss::Cause::Damage, log_.durableSnapshot()});
+  const auto work = [this, segment] {
+    std::ignore = removeObsolete(folder_, {.uselessSegments = {segment}});
+  };
+  host_.run(Worker::Transfer, work, [this] { scanAt_ = {}; });
+}
+
+void Retention::onSnapshotDamaged(Index snapshot) {
+  if (std::ranges::count(files_.uselessSnapshots, snapshot) != 0) return;
+  onLoss({HistoryLoss::Cause::Damage, log_.durableSnapshot()});
+  host_.run(
+      Worker::Transfer, [this, snapshot] { scan_.onDamaged(snapshot); }, [this] { scanAt_ = {}; });
 }
 
 void Retention::scanIfDue() {
   const RestorePoint log = present();
-  if (host_.now() < scanAt_) return;
-  if (log.snapshot == scanned_.snapshot && log.segment == scanned_.segment) return;
-  scanAt_ = Time::max();
-  const auto found = std::make_shared<wal::Result<std::deque<Kept>>>();
-  const auto then = [this, found, log] {
-    isBlind_ = !*found || (*found)->empty();
-    if (!isBlind_) kept_ = std::move(**found);
-    const bool isComplete = !isBlind_ && kept_.back().point.time != Duration();
-    if (isComplete) scanned_ = log;
-    scanAt_ = host_.now() + (isComplete ? Duration() : fileCheckInterval);
+  const bool isSame = log.snapshot == scanned_.snapshot && log.segment == scanned_.segment;
+  if (isSame && host_.now() < scanAt_) return;
+  scanned_ = log;
+  isScanning_ = true;
+  const auto found = std::make_shared<wal::Result<HistoryFiles>>();
+  const auto then = [this, found] {
+    isScanning_ = false;
+    isBlind_ = !*found || (*found)->parts.empty();
+    if (!isBlind_) files_ = std::move(**found);
+    scanAt_ =
+        host_.now() + (files_.isComplete && !isBlind_ ? historyScanInterval : fileCheckInterval);
   };
-  host_.run(Worker::Transfer, [this, found, log] { *found = scan(log); }, then);
+  const HistoryScan::Request request{first_.snapshot, log, host_.serviceSettings.history};
+  host_.run(Worker::Transfer, [this, found, request] { *found = scan_.run(request); }, then);
 }
 
-// Runs on the worker.
-wal::Result<std::deque<Retention::Kept>> Retention::scan(const RestorePoint& log) {
-  auto generations = wal::listGenerations(folder_, identity_, generations_);
-  if (!generations) return std::unexpected(generations.error());
-  generations_ = std::move(*generations);
-  removeRepeated(log.segment);
-  auto points = findRestorePoints(folder_, generations_, points_);
-  if (!points) return std::unexpected(points.error());
-  points_ = std::move(*points);
-  auto retired = wal::numbersIn(folder_, wal::retiredPrefix);
-  if (!retired) return std::unexpected(retired.error());
-  auto snapshots = wal::numbersIn(folder_, wal::snapshotPrefix);
-  if (!snapshots) return std::unexpected(snapshots.error());
-  std::erase_if(*snapshots, [&](Index it) { return it >= log.snapshot; });
-
-  std::deque<Kept> kept;
-  std::uint64_t bytes = 0;
-  const auto count = [&](std::string_view prefix, auto& numbers, std::uint64_t first) {
-    for (; !numbers.empty() && numbers.back() >= first; numbers.pop_back())
-      bytes += wal::sizeOfFile(folder_, wal::numberedName(prefix, numbers.back())).value_or(0);
-  };
-  const auto keep = [&](const RestorePoint& point) {
-    count(wal::snapshotPrefix, *snapshots, point.snapshot.value);
-    count(wal::retiredPrefix, *retired, point.segment);
-    kept.push_front({point, bytes});
-  };
-  for (const RestorePoint& point : points_ | std::views::reverse) {
-    if (point.snapshot <= log.snapshot) keep(point);
-  }
-  // A failed read may hide the point of the files before the first. So they, too, go only by age
-  // or for room.
-  if (!kept.empty()) keep({.time = kept.front().point.time});
-  return kept;
+// Retired segments alone may have been kept for a follower.
+bool hasHistory(const Directory& directory, std::uint64_t identity, Index snapshot) {
+  const std::vector<std::string> retired = directory.namesOf(FileKind::Retired);
+  const std::vector<std::string> snapshots = directory.namesOf(FileKind::Snapshot);
+  if (retired.empty() || snapshots.empty()) return false;
+  if (wal::numberInName(wal::snapshotPrefix, snapshots.front()) < snapshot.value) return true;
+  const std::uint64_t number = wal::numberInName(wal::retiredPrefix, retired.front()).value_or(0);
+  const auto first =
+      wal::readSegmentHeader(directory.folder(), identity, number, wal::retiredPrefix);
+  if (!first || first->checkpointEnd == 0) return false;
+  const wal::Result<wal::EntryId> base = wal::readBase(directory.folder(), *first);
+  return base && base->index == Index{0};
 }
 
-// A start copies the log. Many starts must not push the history off the disk.
-void Retention::removeRepeated(std::uint64_t logSegment) {
-  const auto log = std::ranges::find(generations_, logSegment, &wal::Generation::firstSegment);
-  if (log == generations_.end()) return;
-  NeededFiles needed;
-  for (const wal::Generation& earlier : std::span(generations_.begin(), log)) {
-    if (earlier.base != log->base) continue;
-    for (const wal::SegmentHeader& segment : earlier.segments)
-      needed.useless.push_back(segment.number);
-  }
-  if (!needed.useless.empty()) std::ignore = removeObsolete(folder_, needed);
+// It spares each snapshot that a log on the disk may name.
+std::optional<Index> removeOldestHistory(wal::Folder& folder, std::uint64_t identity) {
+  const auto before = folder.list();
+  const auto logs = wal::listGenerations(folder, identity);
+  if (!before || !logs || logs->empty()) return std::nullopt;
+  const bool isRetired =
+      logs->size() > 1 && logs->front().segments.front().prefix == wal::retiredPrefix;
+  const std::span<const wal::Generation> kept = std::span(*logs).subspan(isRetired ? 1 : 0);
+  const Index base =
+      std::ranges::min(kept | std::views::transform([](const auto& it) { return it.base.index; }));
+  wal::Result<> removed = removeObsolete(folder, {.firstRetired = kept.front().firstSegment()});
+  if (removed) removed = folder.sync();
+  if (removed) std::ignore = removeObsolete(folder, {.firstSnapshot = base});
+  if (folder.list().value_or(*before).size() == before->size()) return std::nullopt;
+  const auto snapshots =
+      wal::numbersIn(folder, wal::snapshotPrefix).value_or(std::vector<std::uint64_t>());
+  const auto next = std::ranges::lower_bound(snapshots, base.value);
+  return base == Index{0} || next == snapshots.end() ? base : Index{*next};
 }
 
 }  // namespace raft::node

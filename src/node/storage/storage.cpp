@@ -14,7 +14,7 @@ Storage::Storage(const NodeParts& parts, wal::ReservedFolder& logFolder,
       callbacks_(std::move(callbacks)) {}
 
 void Storage::onSaveFailed(const wal::Error& error) {
-  if (error.code == wal::Error::Code::DiskFull) retention_.giveWay();
+  if (error.code == wal::Error::Code::DiskFull) space.onSnapshotLacksRoom();
   if (codeOf(error) == Error::Code::CorruptState) applier_.state().machine().isCorrupt = true;
   closeIfCorrupt();
 }
@@ -57,7 +57,7 @@ SnapshotTransfers::Callbacks Storage::transferCallbacks() {
     applier_.requestWhole(index);
   };
   return {std::bind_front(&Storage::onFetched, this), unreadable, bareHeader,
-          [this] { retention_.giveWay(); }};
+          [this] { space.onSnapshotLacksRoom(); }};
 }
 
 FileWatch::Callbacks Storage::fileCallbacks() {
@@ -68,12 +68,13 @@ FileWatch::Callbacks Storage::fileCallbacks() {
   return {.snapshotUnreadable = std::bind_front(&Storage::onSnapshotUnreadable, this),
           .memberFileDamaged = callbacks_.memberFileDamaged,
           .filesDeleted = filesDeleted,
-          .retiredDamaged = std::bind_front(&Storage::onRetiredDamaged, this)};
+          .retiredDamaged = std::bind_front(&Storage::onRetiredDamaged, this),
+          .oldSnapshotDamaged = [this](Index index) { retention_.onSnapshotDamaged(index); }};
 }
 
 void Storage::onRetiredDamaged(std::uint64_t segment) {
   compactor_.dropIfEvictedUpTo(server_.log.baseIndex());
-  retention_.onDamaged(segment);
+  retention_.onSegmentDamaged(segment);
 }
 
 // A wrong state must not spread. And to a follower, blocks are a sign of its leader's life.
@@ -117,13 +118,19 @@ void Storage::watchDisk() {
               failed.cause.empty() ? "" : sentenceOf(failed) + " It keeps trying.");
 }
 
-// On a short disk, the backlog gives way. The next one stays in memory, or its follower might need
-// one snapshot after another.
+// On a short disk, a backlog gives way unless the history has its files. The next one stays in
+// memory, or its follower might need one snapshot after another.
 void Storage::placeBacklog() {
   compactor_.dropUnusedBacklog(links_.connected());
-  const bool isShort = !space.hasRoomForRetired();
-  if (isShort) compactor_.dropIfEvictedUpTo(server_.log.baseIndex());
-  window.setPaused(compactor_.isAnyBehind(links_.connected()) && (isShort || !window.evicts()));
+  const bool isAnyBehind = compactor_.isAnyBehind(links_.connected());
+  const auto isWithinHistory = [&] {
+    return retention_.isOn() &&
+           firstSegmentFor(compactor_.firstEvicted()) >= retention_.first().segment;
+  };
+  lacksRoomForBacklog_ =
+      !space.hasRoomForRetired() && ((lacksRoomForBacklog_ && isAnyBehind) || !isWithinHistory());
+  if (lacksRoomForBacklog_) compactor_.dropIfEvictedUpTo(server_.log.baseIndex());
+  window.setPaused(isAnyBehind && (lacksRoomForBacklog_ || !window.evicts()));
   server_.settings.beyond.maxBacklogBytes = compactor_.maxBacklogBytes(window.evicts());
   const Leader* leader = server_.as<Leader>();
   if (leader && !leader->beyond.catchingUp.empty()) window.evictUpTo(applier_.lastSaved());
@@ -137,6 +144,13 @@ bool Storage::mayCompact() const {
   return log_.lacksRoom() || (!log_.problem().empty() && lost && lost->lasts());
 }
 
+void Storage::compactToSaved() {
+  using enum HistoryLoss::Cause;
+  const Index saved = applier_.lastSaved();
+  if (saved > server_.durableIndex) retention_.onLoss({log_.lacksRoom() ? NoRoom : Damage, saved});
+  node_.step(Compact{saved});
+}
+
 void Storage::compact(Duration now, Duration entriesTime) {
   compactor_.noteSnapshot(applier_.lastSaved(), applier_.snapshotBytes());
   placeBacklog();
@@ -146,27 +160,31 @@ void Storage::compact(Duration now, Duration entriesTime) {
     Duration& patience = server_.settings.beyond.catchUpPatience;
     const Duration usual = patience;
     if (space.hasSpareRoom()) patience = compactor_.patience();
-    node_.step(Compact{saved});
+    compactToSaved();
     patience = usual;
   }
   log_.allowDeferring(space.hasSpareRoom());
-  if (retention_.isBlind() && !space.hasRoomForRetired()) retention_.giveWay();
   retention_.tick(now, entriesTime, space.roomForHistory());
   removeOldFiles(compactor_.firstEvicted());
+}
+
+std::uint64_t Storage::firstSegmentFor(Index entry) const {
+  const wal::EntryRun* run = log_.index().find(entry);
+  return std::min(log_.firstSegment(), run ? run->records.segment : UINT64_MAX);
 }
 
 // A follower may need the evicted entries from `neededEntry` on, unless that is 0.
 void Storage::removeOldFiles(Index neededEntry) {
   const RestorePoint history = retention_.first();
-  const wal::EntryRun* run = log_.index().find(neededEntry);
-  const std::uint64_t firstRead =
-      std::min(log_.firstSegment(), run ? run->records.segment : UINT64_MAX);
+  const std::uint64_t firstRead = firstSegmentFor(neededEntry);
   log_.forgetSegmentsBelow(firstRead);
   oldSegments_.keepOnly({.firstRetired = std::min(firstRead, history.segment)});
   compactor_.expireOffers();
   std::vector<Index> sent = compactor_.snapshotsBeingSent();
-  std::erase_if(sent, [&](Index it) { return it >= history.snapshot; });
-  oldSnapshots_.keepOnly({.firstSnapshot = history.snapshot, .beingSent = sent});
+  std::erase_if(sent, [&](Index it) { return it >= log_.durableSnapshot(); });
+  oldSnapshots_.keepOnly({.firstSnapshot = history.snapshot,
+                          .uselessSnapshots = retention_.uselessSnapshots(),
+                          .beingSent = sent});
 }
 
 // Each step waits for a job, whose end brings the next turn. A failure only leaves more to replay.
@@ -174,8 +192,7 @@ void Storage::removeOldFiles(Index neededEntry) {
 bool Storage::finishSaving() {
   applier_.saveIfDue();
   if (applier_.isSnapshotRequested() && !applier_.awaitsLoad()) return false;
-  if (mayCompact() && applier_.lastSaved() > server_.log.baseIndex())
-    node_.step(Compact{applier_.lastSaved()});
+  if (mayCompact() && applier_.lastSaved() > server_.log.baseIndex()) compactToSaved();
   if (log_.problem().empty() && log_.durableSnapshot() < applier_.lastSaved()) return false;
   removeOldFiles(0);
   return !isRemoving();

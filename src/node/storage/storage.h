@@ -68,6 +68,8 @@ class Storage {
   void onRetiredDamaged(std::uint64_t segment);
   void placeBacklog();
   bool mayCompact() const;
+  void compactToSaved();
+  std::uint64_t firstSegmentFor(Index entry) const;
   void removeOldFiles(Index neededEntry);
   bool isRemoving() const { return oldSegments_.isBusy() || oldSnapshots_.isBusy(); }
 
@@ -95,6 +97,7 @@ class Storage {
       host_, node_.folder, settings_, Worker::Machine, [this](const wal::Error& error) {
         reportDiskFailure(host_, event::DiskFailed::Operation::RemoveSnapshot, error);
       }};
+  bool lacksRoomForBacklog_ = false;
   Time awaitedRepairAt_ = {};
 };
 

@@ -244,7 +244,7 @@ struct Predecessor {  // a member of `cluster`, which the cluster `successor` re
   std::uint64_t cluster = 0;
   std::uint64_t identity = 0;
   std::string address = {};
-  ServerId survivor = 0;  // the member of `cluster` whose folder was recovered
+  ServerId survivor = 0;  // the member of `cluster` whose folder was recovered; 0 after a restore
 };
 struct Predecessors {  // goes to each new peer; also a stored format
   std::vector<Predecessor> members = {};

@@ -22,7 +22,7 @@ Verbs:
   add HOST:PORT     add the member with this peer address, started with --wait-for-add
   remove ID         remove a member permanently; its peer address HOST:PORT works, too
   transfer [ID]     transfer leadership to that member, or to any follower
-  backup FILE       save all data, for `raftlab serve --restore FILE`; - is standard output
+  backup FILE       save all data, for `raftlab restore`; - is standard output
   snapshot          take a snapshot on this member, so that it restarts faster
   set-time          reset the cluster time to the system clocks; keys keep their remaining TTL
 

@@ -14,6 +14,7 @@
 #include "serve/admin/unfinished_backup.h"
 #include "serve/flags/subcommand.h"
 #include "serve/json.h"
+#include "serve/limits.h"
 #include "text/text.h"
 #include "wal/backup_file.h"
 #include "wal/format.h"
@@ -48,10 +49,16 @@ class ProgressBar {
   std::optional<std::uint64_t> shown_;
 };
 
+// An earlier release answers both with an error, and counts each backup that it has sent.
+Result<RespReply> tellMember(const AdminContext& admin, const char* holdOrSaved) {
+  return admin.server.call({"RAFT", "BACKUP", holdOrSaved}, adminTimeout);
+}
+
 // Returns the size of the file.
 Result<std::uint64_t> requestBackup(const AdminContext& admin) {
   const Result<RespReply> size = admin.call({"RAFT", "BACKUP"});
   if (!size) return std::unexpected(size.error());
+  if (const auto held = tellMember(admin, "HOLD"); !held) return std::unexpected(held.error());
   return text::parseCount(size->text).value_or(0);
 }
 
@@ -175,6 +182,9 @@ Result<wal::BackupHeader> relayBackup(const AdminContext& admin, int output) {
 
 int reportBackup(const AdminContext& admin, const std::string& outcome,
                  const wal::BackupHeader& header) {
+  if (const auto told = tellMember(admin, "SAVED"); !told)
+    printError("The backup is whole, but the member's metric may not count it. " +
+               told.error().message);
   return admin.succeed(
       text::printable(fmt::format("{} ({}): {}.", outcome, formatBytes(header.fileBytes()),
                                   backupSummary(header))),

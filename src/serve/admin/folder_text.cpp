@@ -1,11 +1,14 @@
 #include "serve/admin/folder_text.h"
 
+#include <algorithm>
 #include <array>
 #include <cstdio>
 #include <ctime>
 
 #include <fmt/format.h>
 
+#include "node/storage/restore_points.h"
+#include "runtime/posix_folder.h"
 #include "serve/flags/subcommand.h"
 #include "text/text.h"
 
@@ -73,6 +76,22 @@ bool writeOutput(const std::string& lines) {
   }
   printError("cannot write the output");
   return false;
+}
+
+std::string hintAtRewind(const std::string& data) {
+  const auto folder = runtime::PosixFolder::openUnlocked(data);
+  if (!folder) return {};
+  const auto file = node::readRosterFile(**folder).value_or(std::nullopt);
+  if (!file) return {};
+  const auto logs = wal::listGenerations(**folder, file->roster.self.identity);
+  if (!logs) return {};
+  const auto points = node::findRestorePoints(**folder, *logs);
+  if (!points || points->empty()) return {};
+  const auto first =
+      std::ranges::find(*logs, points->front().segment, &wal::Generation::firstSegment);
+  if (first->segments.front().prefix != wal::retiredPrefix) return {};
+  return " This directory has a history, so try `raftlab rewind` first: it saves a backup from the "
+         "earlier files.";
 }
 
 }  // namespace raft::serve

@@ -14,6 +14,8 @@ std::string clusterIdText(std::uint64_t cluster);
 std::string rosterLines(const node::Roster& roster);
 // What to say of the folder of a member that was found wrong. Empty for any other.
 std::string warningOfWrongMember(const node::Roster& roster);
+// A sentence with a leading space if the directory at that path has a history. Empty otherwise.
+std::string hintAtRewind(const std::string& data);
 // Lines with the term and the last entry.
 std::string logLines(const node::LogSummary& log);
 // "2030-01-31T23:59:59Z".

@@ -189,7 +189,7 @@ void addVerdict(InspectionReport& out, const node::Inspection& found, const wal:
   if (verdict == FolderVerdict::NeedsUpgrade) {
     concludeNewer(out, "a member cannot start from this directory");
   } else if (verdict == FolderVerdict::Damaged || !found.member) {
-    out.conclude("damaged", exitFailure, adviceOnDamage);
+    out.conclude("damaged", exitFailure, adviceOnDamage + hintAtRewind(folder.pathOf("")));
   } else if (verdict == FolderVerdict::Whole) {
     out.conclude("whole", exitSuccess, "Whole: a member can start from this directory.");
   } else {
@@ -306,7 +306,7 @@ InspectionReport inspectBackup(const std::string& path) {
   } else if (isNewer) {
     concludeNewer(out, "this file cannot be restored");
   } else if (all.empty()) {
-    out.conclude("whole", exitSuccess, "Whole: `raftlab serve --restore` accepts this file.");
+    out.conclude("whole", exitSuccess, "Whole: `raftlab restore` accepts this file.");
   } else {
     out.conclude("damaged", exitFailure,
                  "Damaged: this file cannot be restored. Use another copy.");

@@ -138,8 +138,10 @@ int runRecover(const RecoverFlags& flags) {
   if (const auto& refusal = cpus->refusal()) return reportBadInput(*refusal);
   if (!survivor) {
     const bool isNewer = survivor.error().code == Error::Code::NeedsUpgrade;
-    return failToRecover(survivor.error().message +
-                         (isNewer ? "" : " Recover another survivor, or restore a backup."));
+    return failToRecover(
+        survivor.error().message +
+        (isNewer ? ""
+                 : " Recover another survivor, or restore a backup." + hintAtRewind(flags.data)));
   }
   if (store.isForeign()) {
     return reportBadInput(

@@ -194,7 +194,7 @@ node::OptionNames flagNames() {
           .manual = "docs/server/operating.md",
           .maxVersion = "--max-version",
           .recover = "`raftlab recover`",
-          .restore = "`raftlab serve --restore`",
+          .restore = "`raftlab restore` or `serve --restore`",
           .withoutRestore = "without --restore",
           .setTime = "`raftlab admin set-time`",
           .bootstrap = "--bootstrap",

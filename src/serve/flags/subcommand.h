@@ -32,6 +32,7 @@ Subcommand clusterSubcommand();
 Subcommand adminSubcommand();
 Subcommand inspectSubcommand();
 Subcommand recoverSubcommand();
+Subcommand restoreSubcommand();
 Subcommand rewindSubcommand();
 
 // The program as the user has typed it, such as "./raftlab", and its subcommand. main() sets both

@@ -156,8 +156,11 @@ void writeDiskMetrics(MetricsWriter& out, const Status& status, const StepCounts
 
 void writeStoreMetrics(MetricsWriter& out, const MetricsSample& sample) {
   out.begin("raftlab_history_seconds", "gauge",
-            "The age of the oldest state that `rewind` can reach here. Absent without --history.");
-  if (sample.history) out.add("", secondsOf(*sample.history));
+            "How far back `rewind` reaches here without a gap. Absent without --history.");
+  if (sample.history) out.add("", secondsOf(sample.history->span));
+  out.begin("raftlab_history_missing_seconds", "gauge",
+            "How much shorter that is than --history; 0 if it reaches the cluster's first entry.");
+  if (sample.history) out.add("", secondsOf(sample.history->missing));
   out.gauge("raftlab_keys", sample.keys, "Keys in the store.");
   out.gauge("raftlab_data_bytes", sample.dataBytes, "Data counted towards --max-memory.");
   out.gauge("raftlab_data_limit_bytes", sample.maxDataBytes,

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/history_reports.h"
 #include "node/status.h"
 #include "runtime/options.h"
 
@@ -56,7 +57,7 @@ struct DroppedClients {
 struct MetricsSample {
   StepCounts steps = {};
   FailedRequests failed = {};
-  std::optional<Duration> history = {};
+  std::optional<node::HistoryReach> history = {};
   std::uint64_t keys = 0;
   std::uint64_t dataBytes = 0;
   std::uint64_t maxDataBytes = 0;  // 0: no limit

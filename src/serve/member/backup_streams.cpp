@@ -31,12 +31,25 @@ struct BackupStreams::FrozenStore {
   const machine::Machine* machine = nullptr;  // for the loop
 };
 
+// Only the loop uses it.
+struct BackupStreams::Receipt {
+  void settle() {
+    if (!sent || isHeld) return;
+    onSent(*sent);
+    sent.reset();
+  }
+
+  OnSent onSent;
+  std::optional<wal::BackupHeader> sent = {};
+  bool isHeld = false;
+};
+
 class BackupStreams::Stream {
  public:
   // The thread replies to `first` when it knows the size.
   Stream(FrozenStore frozen, const AdminOperation& first, Post post, OnSent onSent)
       : post_(std::move(post)),
-        onSent_(std::move(onSent)),
+        receipt_(std::make_shared<Receipt>(Receipt{std::move(onSent)})),
         frozen_(std::move(frozen)),
         pending_(first) {
     thread_ = runtime::startThread("raft backup", nullptr, [this] { run(); });
@@ -55,6 +68,11 @@ class BackupStreams::Stream {
     }
     pending_.emplace(operation);
     changed_.notify_one();
+  }
+
+  void setHeld(bool isHeld) {
+    receipt_->isHeld = isHeld;
+    receipt_->settle();
   }
 
   void cancel() {
@@ -99,7 +117,10 @@ class BackupStreams::Stream {
     const auto size = static_cast<std::int64_t>(header.fileBytes());
     replyToNextRequest([size](redis::Reply& reply) { reply.integer(size); });
     if (!sendPieces(state, header)) return false;
-    post_([onSent = onSent_, header] { onSent(header); });
+    post_([receipt = receipt_, header] {
+      receipt->sent = header;
+      receipt->settle();
+    });
     return true;
   }
 
@@ -136,7 +157,7 @@ class BackupStreams::Stream {
   }
 
   const Post post_;
-  const OnSent onSent_;
+  const std::shared_ptr<Receipt> receipt_;
   FrozenStore frozen_;  // only the thread uses it
   std::mutex mutex_;
   std::condition_variable changed_;
@@ -154,12 +175,16 @@ BackupStreams::~BackupStreams() = default;
 void BackupStreams::execute(const AdminOperation& operation) {
   const std::vector<std::string>& words = operation.words;
   if (words.size() == 2) return begin(operation);
-  if (words.size() > 3 || !redis::equalsIgnoreCase(words[2], "next")) {
+  const auto is = [&](std::string_view verb) { return redis::equalsIgnoreCase(words[2], verb); };
+  if (words.size() > 3 || !(is("next") || is("hold") || is("saved"))) {
     return operation.finish([](redis::Reply& reply) { reply.error(redis::syntaxError); });
   }
   const auto found = byClient_.find(operation.client);
-  if (found != byClient_.end()) return found->second->next(operation);
-  operation.finish(backupError("This connection has no backup. Send RAFT BACKUP first."));
+  if (found == byClient_.end())
+    return operation.finish(backupError("This connection has no backup. Send RAFT BACKUP first."));
+  if (is("next")) return found->second->next(operation);
+  found->second->setHeld(is("hold"));
+  operation.finish([](redis::Reply& reply) { reply.ok(); });
 }
 
 void BackupStreams::cancel(std::uint64_t client) {

@@ -1,5 +1,6 @@
 // RAFT BACKUP, which freezes the store and replies the size of its backup file, and RAFT BACKUP
-// NEXT, which replies the next piece of that file, or null after the last.
+// NEXT, which replies the next piece of that file, or null after the last. A client that sends RAFT
+// BACKUP HOLD before the last piece keeps the backup from counting until its RAFT BACKUP SAVED.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -18,7 +19,8 @@ class BackupStreams {
  public:
   // Any thread may call it, to have the loop run a function.
   using Post = std::function<void(std::function<void()>)>;
-  // The loop calls it once for each backup whose last piece has gone to its connection.
+  // The loop calls it once for each backup whose last piece has gone to its connection, and that
+  // is not held.
   using OnSent = std::function<void(const wal::BackupHeader&)>;
 
   BackupStreams(Post post, OnSent onSent);
@@ -32,6 +34,7 @@ class BackupStreams {
 
  private:
   struct FrozenStore;
+  struct Receipt;
   class Stream;
   void begin(const AdminOperation& operation);
 

@@ -46,16 +46,25 @@ bool Reclaimer::freeSlice() {
   peakBytes_ = std::max(peakBytes_, data.takePeakBytes());
   const bool hasMore = data.freeGarbage(garbageSliceBytes) == 0;
   hasMore ? mergeFreeChunks() : releaseIfShrunk(data.bytes());
+  if (!hasMore && shrunkAt_ != Index{0}) freeDiskIfShort();
   return hasMore;
+}
+
+// The next snapshot would wait for a log of the old size. A small one frees the disk at once, but
+// the old files are all that can undo a wrong deletion.
+void Reclaimer::freeDiskIfShort() {
+  const Status status = member_.status();
+  if (status.snapshotIndex < shrunkAt_) {
+    if (std::ranges::count(status.alarms, Error::Code::DiskNearlyFull, &Alarm::code) == 0) return;
+    member_.snapshot([](const Result<Index>&) {}, {});
+  }
+  shrunkAt_ = 0;
 }
 
 void Reclaimer::releaseIfShrunk(std::uint64_t bytes) {
   const std::uint64_t quarter = peakBytes_ / 4;
   if (peakBytes_ - bytes < std::max(minReleasedBytes, quarter)) return;
-  // The next snapshot would wait for a log of the old size. A small one frees the disk now.
-  if (quarter > std::max(bytes, snapshotAfterBytes_)) {
-    member_.snapshot([](const Result<Index>&) {}, {});
-  }
+  if (quarter > std::max(bytes, snapshotAfterBytes_)) shrunkAt_ = member_.status().lastApplied;
   host_.releaseMemory();
   peakBytes_ = bytes;
 }

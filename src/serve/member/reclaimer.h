@@ -20,6 +20,7 @@ class Reclaimer {
   void schedule(Duration delay);
   bool freeSlice();
   void releaseIfShrunk(std::uint64_t bytes);
+  void freeDiskIfShort();
 
   Host& host_;
   runtime::Member& member_;
@@ -27,6 +28,7 @@ class Reclaimer {
   const std::uint64_t snapshotAfterBytes_;
   const std::unique_ptr<Host::Timer> timer_;
   std::uint64_t peakBytes_ = 0;  // the data's largest size since the last release
+  Index shrunkAt_ = 0;  // most of the data has gone by then, and no snapshot has followed; or 0
 };
 
 }  // namespace raft::serve

@@ -21,6 +21,7 @@
 #include "serve/member/replication_logger.h"
 #include "serve/member/serve_flags.h"
 #include "serve/member/server.h"
+#include "serve/member/supervisor.h"
 
 namespace raft::serve {
 namespace {
@@ -212,6 +213,7 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
   writeLog({"start", listeningEvent,
             node::words("Listening for clients at ", settings.listen, ". The data is in ",
                         member.data, ".")});
+  tellSupervisorOfStart();  // without a quorum, which may need the start of the next member
   constexpr int pollMilliseconds = 100;
   while (!isStopRequested()) {
     if (const Status status = (*server)->status(); status.isStopped) {

@@ -98,6 +98,8 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     auto member = runtime::openWithService(options, make, this);
     // The port for members is opened before attach().
     if (!member && !host_) return std::unexpected(withPeerFlag(member.error(), options));
+    if (!member && member.error().code == Error::Code::Damaged)
+      member.error().message += hintAtRewind(options.data);
     if (!member) return std::unexpected(member.error());
     member_ = std::move(*member);
     if (monitor_) monitor_->start(*member_);

@@ -140,7 +140,10 @@ void StoreService::adjust(node::ServiceSettings& settings) {
   settings.bootstrapsFromBackup = !settings_.restore.empty();
   settings.reservedEntryBytes = node::maxCommandBytes;
   settings.history = settings_.history;
-  settings.onHistory = [this](Duration reach) { sample_.history = reach; };
+  settings.onHistory = [this](const node::HistoryReach& reach) { sample_.history = reach; };
+  settings.onHistoryLost = [this](const node::HistoryLoss& loss) {
+    host_->log({.kind = "other", .event = "historyLost", .message = node::sentenceOf(loss)});
+  };
   settings.secondPassword = [this] { return shared_.service.secondPassword; };
   settings.maxVersionHasLeases = settings_.member.maxVersion >= MachineVersion{5};
   settings.isQuick = redis::isQuickRequest;

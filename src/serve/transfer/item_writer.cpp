@@ -69,6 +69,12 @@ bool ItemWriter::putBack(const redis::parking::Undo& undo) {
   return true;
 }
 
+std::uint64_t ItemWriter::countKeys(redis::DatabaseIndex database) {
+  select(database);
+  flush();
+  return static_cast<std::uint64_t>(integerIn(remote_.call({"DBSIZE"})));
+}
+
 void ItemWriter::flush() {
   for (const Sent& command : std::exchange(sent_, {})) check(command, remote_.receive());
   sentBytes_ = 0;
@@ -86,7 +92,7 @@ void ItemWriter::select(redis::DatabaseIndex database) {
   flush();
   remote_.send({"SELECT", std::to_string(database)});
   if (const RespReply reply = remote_.receive(); reply.isError()) {
-    throw Failure(fmt::format("{} refuses database {}, in which the backup has keys: \"{}\".",
+    throw Failure(fmt::format("{} refuses database {}, which the export needs: \"{}\".",
                               remote_.address(), database, reply.text));
   }
   database_ = database;

@@ -23,6 +23,8 @@ class ItemWriter {
   void write(redis::DatabaseIndex database, const redis::Item& item);
   // Puts the elements of a parked pop back. Returns false if their key has another type.
   bool putBack(const redis::parking::Undo& undo);
+  // Unlike INFO, it is linearizable at a member of ours.
+  std::uint64_t countKeys(redis::DatabaseIndex database);
   // Returns when Redis has carried out all commands.
   void flush();
 

@@ -19,6 +19,10 @@ from support.process import PATIENCE, until
 
 DEPLOYING, SECURITY, OPERATING = (manual.sections(manual.page(f"server/{name}"))
                                   for name in ("deploying", "security", "operating"))
+RECOVERING, UNDOING = (manual.sections(manual.page(f"server/{name}"))
+                       for name in ("recovering", "undoing"))
+# The numbered steps, after their introduction at index 0.
+STEPS = RECOVERING["Recover from a lost quorum"].split("\n### ")
 HOSTS = ("db1", "db2", "db3", "db4")
 JOURNAL = "journalctl -u raftlab -o cat"
 
@@ -58,8 +62,9 @@ class Operator(ServerTest):
         """A command or a file, as it works here. Without a host, it is the operator's."""
         text = re.sub(r"-h (db\d) -p 7001", lambda found: "--no-raw -h 127.0.0.1 -p " +
                       self.addresses()[f"{found[1]}:7001"].split(":")[1], text)
-        text = re.sub(r"root@(db\d|\$1):", rf"{self.machines}/\1", text.replace("scp ", "cp "))
-        text = text.replace("DNS:$1", "IP:127.0.0.1").replace("root:", f"{os.getuid()}")
+        text = re.sub(r"root@(db\d|\$1|\$host):", rf"{self.machines}/\1",
+                      text.replace("scp ", "cp "))
+        text = re.sub(r"DNS:\$\w+", "IP:127.0.0.1", text).replace("root:", f"{os.getuid()}")
         if host:
             text = text.replace("0.0.0.0", host)
             text = re.sub(r" (/etc|/var|/run)/", rf" {self.machines / host}\1/", text)
@@ -73,17 +78,17 @@ class Operator(ServerTest):
             text = text.replace(real, shown)
         return text.replace(f"{self.machines}/{host}", "")
 
-    def serve(self, command, host, **variables):
+    def launch(self, host):
+        self.load_credentials(MEMBER, host)
+        settings = self.machines / host / "etc/raftlab/raftlab.conf"
+        settings.write_text(self.on_loopback(settings.read_text("utf-8"), host), "utf-8")
+        command = values("ExecStart")[0]
         log = self.next_log()
         with log.open("w") as output:
             child = subprocess.Popen(shlex.split(self.on_loopback(command, host)), cwd=self.folder,
                                      stdin=subprocess.DEVNULL, stdout=output, stderr=output,
-                                     env={**self.environment, **variables},
-                                     executable=self.installed[host])
+                                     env=self.environment, executable=self.installed[host])
         self.processes.append(Run(child, log, asked_to_end=True))  # a removed member ends itself
-        until(lambda: child.poll() is not None or "Listening for clients" in log.read_text("utf-8"),
-              f"a member on {host}")
-        self.assertIsNone(child.poll())
         return self.processes[-1]
 
     def end(self, run, how):
@@ -109,22 +114,13 @@ class Operator(ServerTest):
     def systemctl(self, verb, host):
         if verb in ("stop", "disable", "restart") and host in self.units:
             self.end(self.units.pop(host), signal.SIGTERM)
-        if verb in ("stop", "disable"):
+        if verb in ("stop", "disable", "daemon-reload"):
             return
         self.assertIn(verb, ("start", "enable", "restart"))
-        self.load_credentials(MEMBER, host)
-        settings = self.machines / host / "etc/raftlab/raftlab.conf"
-        settings.write_text(self.on_loopback(settings.read_text("utf-8"), host), "utf-8")
-        self.units[host] = self.serve(values("ExecStart")[0], host)
-
-    def serve_until_interrupted(self, step, host):
-        *lines, key = step.printed
-        self.assertEqual(key, "^C")
-        run = self.serve(step.text.replace("\\\n", ""), host,
-                         RAFTLAB_LISTEN=self.address(), RAFTLAB_PEER=self.address())
-        self.end(run, signal.SIGINT)
-        step.printed = ["...", *(each for line in lines for each in (line, "..."))]
-        self.assertEqual(self.judge(step, 0, run.log.read_text("utf-8"), ""), "")
+        run = self.units[host] = self.launch(host)
+        until(lambda: run.child.poll() is not None or
+              "Listening for clients" in run.log.read_text("utf-8"), f"a member on {host}")
+        self.assertIsNone(run.child.poll())
 
     def judge(self, step, code, output, errors):
         step.printed = [without_chance(line) for line in step.printed]
@@ -160,8 +156,6 @@ class Operator(ServerTest):
             self.systemctl(step.text.split()[1], host)
         elif step.text.startswith("apt-get install "):
             self.installed[host] = self.packages[step.text.split("/")[-2]]
-        elif step.text.startswith("raftlab serve "):
-            self.serve_until_interrupted(step, host)
         elif step.text.endswith(" status"):
             try:
                 until(lambda: not self.shell(step, host), "the status that the page shows")
@@ -189,6 +183,12 @@ class Operator(ServerTest):
 
     def ask(self, host, command, reply):
         self.type(f"$ redis-cli -h {host} -p 7001 --tls --cacert ca.pem {command}", reply)
+
+    def steps_to_undo_the_last_flush(self):
+        """The guide's steps, with the index that db1 has logged, after their introduction."""
+        index = int(re.findall(r"ran FLUSH.*\(entry (\d+)", self.units["db1"].log.read_text())[-1])
+        return re.sub(r"471([01])", lambda found: str(index - 1 + int(found[1])),
+                      UNDOING["Undo a write"]).split("\n### ")
 
     def check_data(self):
         """Exactly the first three hosts run, and each has the key of the deployment guide."""

@@ -16,8 +16,9 @@ def values(key, unit=MEMBER):
 
 def backup_folder(root):
     """Makes the backup unit's folder on the machine whose files are under `root`."""
-    (root / "var/lib" / values("StateDirectory", BACKUP)[0]).mkdir(parents=True, exist_ok=True)
-    return root / values("WorkingDirectory", BACKUP)[0][1:]
+    folder = root / values("WorkingDirectory", BACKUP)[0].lstrip("-/")
+    folder.mkdir(parents=True, exist_ok=True)
+    return folder
 
 
 def run_backup(root, environment, wrapper=()):
