@@ -5,13 +5,11 @@
 #include <string_view>
 
 #include "redis/acl/audit.h"
+#include "redis/acl/denial_log.h"
+#include "redis/acl/users.h"
 #include "redis/protocol/words.h"
 
 namespace raft::redis {
-
-namespace acl {
-class Users;
-}
 
 // How often reads have found their key.
 struct Lookups {
@@ -44,6 +42,9 @@ struct Observer {
   std::function<void(const acl::Users&)> onUsersChanged = [](const acl::Users&) {};
   // After a request, for each of its audited actions that was not undone.
   std::function<void(const AuditRecord&)> onAudit = [](const AuditRecord&) {};
+  // After a request whose scripts were denied calls.
+  std::function<void(acl::UserId, std::string_view address, std::span<const acl::DeniedAttempt>)>
+      onCallsDenied = [](auto, auto, auto) {};
 };
 
 }  // namespace raft::redis

@@ -49,6 +49,7 @@ std::string causeOf(PassedLimit limit, const Limits& limits, MachineVersion vers
     case PassedLimit::GroupNames:
       return "XREADGROUP names too many streams for so long a group and consumer, a limit without "
              "a flag: read fewer at once, or use shorter names.";
+    case PassedLimit::UnknownCommand:
     case PassedLimit::Unsupported:
       return "the script calls '" + std::string(unsupported) +
              "', which this server does not support in scripts: remove that call.";
@@ -72,6 +73,7 @@ std::string limitErrorText(PassedLimit limit, const Limits& limits, bool isTrans
   std::string text = isTransaction ? "EXECABORT Transaction discarded because of: " : "";
   if (limit == PassedLimit::Memory) text += "OOM ";
   if (text.empty()) text = "ERR ";
+  if (limit == PassedLimit::UnknownCommand) text += "Unknown Redis command called from script: ";
   return text.append(causeOf(limit, limits, version, unsupported)).append(nothingHasChanged);
 }
 

@@ -19,10 +19,11 @@ enum class PassedLimit : std::uint8_t {
   Nesting,  // in a Lua pattern, a script's reply, or the input of cmsgpack
   Request,  // by a string, or by a command of a script
   Reply,
-  Memory,       // after a start that Redis would have allowed
-  GroupNames,   // the names in XREADGROUP are too long
-  Unsupported,  // a script calls what only Redis has
-  ScriptCache,  // a transaction calls a script that may have been dropped
+  Memory,          // after a start that Redis would have allowed
+  GroupNames,      // the names in XREADGROUP are too long
+  Unsupported,     // a script calls what only Redis has
+  UnknownCommand,  // the same, from version 6 on, with the words of Redis that clients match
+  ScriptCache,     // a transaction calls a script that may have been dropped
   // A session refuses a transaction at these two, before it sends it.
   Transaction,
   Subscriptions,

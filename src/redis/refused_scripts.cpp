@@ -4,10 +4,9 @@
 
 namespace raft::redis {
 
-std::optional<std::string_view> scriptTextOf(Args args) {
-  if (args.size() < 3) return std::nullopt;
-  if (equalsIgnoreCase(args[0], "eval") || equalsIgnoreCase(args[0], "eval_ro")) return args[1];
-  if (equalsIgnoreCase(args[0], "script") && equalsIgnoreCase(args[1], "load")) return args[2];
+std::optional<std::string_view> scriptTextOf(CommandKind kind, Args args) {
+  if (kind == CommandKind::ScriptByText) return args[1];
+  if (kind == CommandKind::ScriptLoad) return args[2];
   return std::nullopt;
 }
 

@@ -10,12 +10,13 @@
 #include <string>
 #include <string_view>
 
+#include "redis/commands/traits.h"
 #include "redis/protocol/words.h"
 
 namespace raft::redis {
 
 // The text in an EVAL, EVAL_RO or SCRIPT LOAD. Returns nothing for other commands.
-std::optional<std::string_view> scriptTextOf(Args args);
+std::optional<std::string_view> scriptTextOf(CommandKind kind, Args args);
 
 class RefusedScripts {
  public:

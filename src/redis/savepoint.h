@@ -33,6 +33,7 @@ class Savepoint {
   const Dataset::Undo undo_;
   const Random random_;
   const Observer* const observer_;
+  const acl::User* user_;
   const std::uint64_t auditCount_;
 
   // This observer takes the place of `observer_`, and fills the members below.

@@ -98,6 +98,12 @@ struct ServerContext {
   // Ends the sessions, subscriptions and waits that have lost their right. The store may call it in
   // the middle of a command. Call it after a snapshot is loaded, too.
   void onUsersChanged(const acl::Users& users);
+  // Logs them if that client is this member's.
+  void onCallsDenied(acl::UserId user, std::string_view address,
+                     std::span<const acl::DeniedAttempt> calls);
+  // As far as this member knows. The store has the last word on each command that it runs.
+  acl::DefaultUser defaultUser() const;
+  bool isAdminPassword(std::string_view guess) const;
 };
 
 // The commands that a client has queued between MULTI and EXEC.
@@ -110,7 +116,7 @@ struct Transaction {
   std::uint64_t bytes = 0;                    // counted against Limits::requestBytes
   bool hasFailed = false;                     // a command was rejected, so EXEC aborts
   bool writes = false;
-  bool isAudited = false;                       // a command is CommandSpec::Audited
+  bool sendsAddress = false;                    // a command needs the client's address
   bool visitsData = false;                      // a command has CommandSpec::visitedBytes
   std::optional<DatabaseIndex> selects = {};    // the database of its last valid SELECT
   PassedLimit passedLimit = PassedLimit::None;  // EXEC aborts with its error
@@ -159,12 +165,16 @@ class RespSession {
   std::optional<PendingRequest> processInput(std::string& out);
   void complete(std::string_view answer, std::string& out, Duration time = {});
   // Answers each pending command with an error that ends in the sentence `reason`. `mayHappen` says
-  // that the outcome is unknown: the request may still be applied.
+  // that the outcome is unknown: the request may still be applied. If it isSettingUp(), it closes
+  // without a reply.
   void fail(bool mayHappen, std::string_view reason, std::string& out, Duration time = {});
 
   // Whether processInput() has anything to do. One call does a bounded amount of work.
   bool canProcessInput() const { return !isClosed_ && !isWaiting() && !needsInput_; }
   bool isWaiting() const { return !pending_.empty(); }
+  bool isSettingUp() const {
+    return isWaiting() && !transaction && pending_[0].command->hasTrait(trait::setsUp);
+  }
   // The lowest among the commands of the pending request.
   WritePriority priority() const;
   // The size of the received commands that have no reply yet.
@@ -182,8 +192,18 @@ class RespSession {
   const acl::UserPointer& user() const { return subscriber.user; }
   acl::UserId userId() const { return user() ? user()->id : acl::defaultUserId; }
   std::string_view userName() const { return user() ? user()->name : acl::defaultUserName; }
+  // At a member without an admin's password, `default` has them.
+  bool hasRightsOfAdmin() const {
+    return !user() && (server_.adminPasswords.empty() || client.isAdmin);
+  }
   // Calls revoke() if the session has a subscription that this user may not have.
   void setUser(acl::UserPointer next);
+  // Makes it a session of `default` that has not logged in.
+  void resetLogin();
+  // Gives the session its user's latest rules, or ends it.
+  void followUsers(const acl::Users& users);
+  // Adds an entry to ACL LOG.
+  void logDenial(const acl::DeniedAttempt& attempt, std::string_view user);
   // Closes the session, which gets no further message. Broker::endTurn() tells the server.
   void revoke();
 
@@ -194,6 +214,8 @@ class RespSession {
   std::optional<Transaction> transaction = {};
   std::vector<Watch> watches = {};
   bool hasFailedWatch = false;  // a WATCH has failed, so the next EXEC must not run
+  // By user: the connections that a CLIENT KILL USER had found here when it went to the store.
+  std::map<std::string, std::int64_t> killedClients = {};
 
  private:
   // A command of the pending request.
@@ -226,13 +248,15 @@ class RespSession {
   bool fitsBatchOnFullDisks(const CommandSpec& command, const PendingRequest& request) const;
 
   // session_scripts.cpp
+  bool namesExec() const;
   void keepScriptOf(Args args);
   void keepScriptsOf(const Transaction& multi);
   void keepRejectedScripts(const std::optional<Rejection>& rejection);
   void keepPendingScripts(std::optional<std::string_view> answer);
+  bool mayResendScript(const CommandSpec& command) const;
   bool awaitsScript(const CommandSpec& command) const;
   const std::string* prepareScript(const CommandSpec& command);
-  void appendParsed(std::string& request, const std::string* script);
+  void appendParsed(const CommandSpec& command, std::string& request, const std::string* script);
 
   // session_users.cpp
   void reviewSubscriptions();
@@ -240,14 +264,17 @@ class RespSession {
   bool dependsOnUsers(const CommandSpec& command) const;
   std::optional<PendingRequest> makeUsersRequest(const CommandSpec& command);
   std::optional<Rejection> checkUser(const CommandSpec& command) const;
-  bool mayResendScript(const CommandSpec& command) const;
-  std::string encodeHeader(bool isAudited);
+  std::optional<PendingRequest> makeLogoutRequest(const CommandSpec& command);
+  void queueLogout(Transaction& multi);
+  bool needsAddress(const CommandSpec& command) const;
+  std::string encodeHeader(bool sendsAddress);
   void addAddress(std::string& request);
 
   // session_statistics.cpp. All but countLocally() concern the pending request.
   void countAnswer(std::string_view answer, Duration time);
   void countFailure(Duration time);
   void countLocally(const ResolvedCommand& command, bool isRejected, std::string_view reply);
+  void logDenials(std::string_view answer);
   void logSenders(std::string_view answer);
   void logIfSlow(std::uint64_t commands, Duration time);
 
@@ -259,6 +286,7 @@ class RespSession {
   CatchUp catchUp_ = CatchUp::NotTried;  // for the first unanswered command
   RefusedScripts refusedScripts_ = {};
   std::uint64_t unconfirmedBytes_ = 0;  // received since makeUsersRequest() last made one
+  std::uint64_t logoutsAtLogin_ = 0;    // of `default`
   Address address_ = Address::NotNeeded;
   bool batchHasScriptText_ = false;
   bool needsInput_ = true;
@@ -271,6 +299,11 @@ void completeWatch(RespSession& session, std::string_view stored, Reply& reply);
 void setClientName(RespSession& session, std::string_view name);
 // Tells the other members the fields of the connection anew, if it has a name.
 void reportClient(RespSession& session);
+// The connection's line of CLIENT LIST.
+std::string describeClient(RespSession& session);
+// The user, if this CLIENT KILL is for all its connections. It then adds the others at this member
+// to RespSession::killedClients. Outside a transaction it closes them, which needs no quorum.
+std::optional<std::string_view> beginLogout(RespSession& session, Args args);
 // The limit that the session's own commands in this transaction would reach. They run after those
 // of the store, when it is too late to undo anything.
 PassedLimit findSessionLimit(RespSession& session, const Transaction& multi);

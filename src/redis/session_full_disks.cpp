@@ -11,12 +11,12 @@ bool RespSession::setsDiskFullFlag() const {
 
 // Nobody knows what a script does before it is in the log, so only the store can hold it back.
 bool RespSession::mayAddData(const CommandSpec& command) const {
-  const std::string_view name = command.name;
-  if (name == "exec" && transaction) {
+  if (command.is(CommandKind::Exec) && transaction) {
     return std::ranges::any_of(transaction->rows,
                                [&](const auto* row) { return mayAddData(*row); });
   }
-  const bool isScript = name == "eval" || name == "evalsha" || name == "script|load";
+  const bool isScript = (command.runsScript() && !command.has(CommandSpec::ReadOnly)) ||
+                        command.is(CommandKind::ScriptLoad);
   return isScript ? !setsDiskFullFlag() : command.has(CommandSpec::DenyOom);
 }
 
@@ -36,10 +36,9 @@ WritePriority RespSession::priority() const {
   using enum WritePriority;
   if (server_.whyNoRoom.empty() || (transaction && transaction->rows.empty())) return Other;
   const auto of = [](const CommandSpec* command) {
-    const std::string_view name = command->name;
-    if (name.starts_with("flush")) return Flush;
+    if (command->is(CommandKind::Flush)) return Flush;
     const bool writes = std::holds_alternative<CommandSpec::WriteHandler>(command->handler);
-    return !writes || name == "del" || name == "unlink" || name == "delex" ? Deletion : Other;
+    return !writes || command->is(CommandKind::Delete) ? Deletion : Other;
   };
   // The commands of a batch are alike then.
   return of(transaction ? std::ranges::min(transaction->rows, {}, of) : pending_.front().command);

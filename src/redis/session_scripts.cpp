@@ -1,16 +1,18 @@
 // How a session keeps and resends the scripts of refused_scripts.h.
 #include <algorithm>
-#include <array>
 #include <utility>
 
+#include "redis/commands/absent.h"
 #include "redis/commands/groups.h"
-#include "redis/lua/unsupported.h"
 #include "redis/session.h"
 
 namespace raft::redis {
 namespace {
 
-bool callsBySha(const CommandSpec& command) { return command.name.starts_with("evalsha"); }
+// The command that can take the place of one that calls a script by its SHA-1.
+const CommandSpec& byText(const CommandSpec& command) {
+  return *findCommand(command.has(CommandSpec::ReadOnly) ? "eval_ro" : "eval", latestVersion);
+}
 
 bool hasScript(const ServerContext& server, const std::string& sha) {
   const Dataset* data = server.data();
@@ -30,26 +32,23 @@ bool takeOwnRefusal(std::string_view& answer, bool isTransaction) {
   return isRefused;
 }
 
-// Redis allows these names in a transaction, though not in a script.
-bool isKnownToRedis(Args args) {
-  constexpr auto names =
-      std::to_array<std::string_view>({"acl", "bgrewriteaof", "bgsave", "client", "config", "debug",
-                                       "fcall", "fcall_ro", "function", "latency", "module"});
-  return !lua::findUnsupportedCommand(args, latestVersion).empty() ||
-         std::ranges::any_of(names, [&](auto name) { return equalsIgnoreCase(args[0], name); });
-}
-
 bool mayRunAtRedis(RejectionCode code, Args args) {
   using enum RejectionCode;
-  if (code == UnknownCommand || code == UnknownSubcommand) return isKnownToRedis(args);
+  if (code == UnknownCommand || code == UnknownSubcommand)
+    return findAbsentCommand(args) != nullptr;
   return code == NoRoom || code == NotInForce || code == NeedsAdmin || code == RefusedSetting ||
          code == SentinelRule || code == Denied;
 }
 
 }  // namespace
 
+// Also true of an EXEC with arguments, which ends its transaction as well.
+bool RespSession::namesExec() const {
+  return kindOf(parser_.words().first(1)) == CommandKind::Exec;
+}
+
 void RespSession::keepScriptOf(Args args) {
-  const std::optional<std::string_view> text = scriptTextOf(args);
+  const std::optional<std::string_view> text = scriptTextOf(kindOf(args), args);
   if (!text) return;
   const std::string sha = sha1Hex(*text);
   if (hasScript(server_, sha)) return;
@@ -68,7 +67,7 @@ void RespSession::keepRejectedScripts(const std::optional<Rejection>& rejection)
     keepScriptOf(parser_.words());
     if (transaction) transaction->mayRunAtRedis = true;
   }
-  if (!transaction || !equalsIgnoreCase(parser_.words()[0], "exec")) return;
+  if (!transaction || !namesExec()) return;
   const Transaction& multi = *transaction;
   if (multi.mayRunAtRedis || multi.passedLimit != PassedLimit::None || hasFailedWatch) {
     keepScriptsOf(multi);
@@ -83,13 +82,13 @@ void RespSession::keepPendingScripts(std::optional<std::string_view> answer) {
   for (const PendingCommand& pending : pending_) {
     const std::string_view input =
         std::string_view(input_).substr(std::exchange(next, pending.end));
-    if (answer && pending.command->name == "script|flush") {
+    if (answer && pending.command->is(CommandKind::ScriptFlush)) {
       if (isStatusReply(takeReply(*answer))) refusedScripts_ = {};
       continue;
     }
     if (answer && !takeOwnRefusal(*answer, transaction.has_value())) continue;
     if (transaction) transaction->mayRunAtRedis = true;
-    if (transaction && pending.command->name == "exec") return keepScriptsOf(*transaction);
+    if (transaction && pending.command->is(CommandKind::Exec)) return keepScriptsOf(*transaction);
     Parser parser;
     if (parser.parse(input, maxItemBytes, true) == Parser::Outcome::Complete) {
       keepScriptOf(parser.words());
@@ -97,10 +96,16 @@ void RespSession::keepPendingScripts(std::optional<std::string_view> answer) {
   }
 }
 
+// The store would judge the EVAL that takes the place of this EVALSHA, so the user needs both.
+bool RespSession::mayResendScript(const CommandSpec& command) const {
+  return !checkUser(command) && !checkUser(byText(command));
+}
+
 // The store may undo an EVAL, so a call that depends on it waits for the answer.
 bool RespSession::awaitsScript(const CommandSpec& command) const {
-  if (pending_.back().command->name == "script|flush") return true;  // it outdates hasScript()
-  return batchHasScriptText_ && callsBySha(command) &&
+  if (pending_.back().command->is(CommandKind::ScriptFlush))
+    return true;  // it outdates hasScript()
+  return batchHasScriptText_ && command.is(CommandKind::ScriptBySha) &&
          !hasScript(server_, lowerCase(parser_.words()[1]));
 }
 
@@ -108,10 +113,10 @@ bool RespSession::awaitsScript(const CommandSpec& command) const {
 // each text once, and fails as a whole if it may need one that was dropped.
 const std::string* RespSession::prepareScript(const CommandSpec& command) {
   if (refusedScripts_.isUnused()) return nullptr;
-  if (const auto sent = scriptTextOf(parser_.words()); sent && transaction) {
+  if (const auto sent = scriptTextOf(command.kind, parser_.words()); sent && transaction) {
     if (!transaction->hasFailed) transaction->sentScripts.insert(sha1Hex(*sent));
   }
-  if (!callsBySha(command) || !mayResendScript(command)) return nullptr;
+  if (!command.is(CommandKind::ScriptBySha) || !mayResendScript(command)) return nullptr;
   const std::string sha = lowerCase(parser_.words()[1]);
   if (hasScript(server_, sha)) {
     refusedScripts_.erase(sha);
@@ -132,15 +137,15 @@ const std::string* RespSession::prepareScript(const CommandSpec& command) {
 }
 
 // Appends the command that was just parsed. With the text of a script, an EVALSHA becomes an EVAL.
-void RespSession::appendParsed(std::string& request, const std::string* script) {
+void RespSession::appendParsed(const CommandSpec& command, std::string& request,
+                               const std::string* script) {
   const Args args = parser_.words();
-  if (equalsIgnoreCase(args[0], "acl") && equalsIgnoreCase(args[1], "setuser")) {
-    return appendSetUser(request, args);
-  }
-  if (!transaction && (script != nullptr || scriptTextOf(args))) batchHasScriptText_ = true;
+  if (command.is(CommandKind::SetUser)) return appendSetUser(request, args);
+  if (!transaction && (script != nullptr || scriptTextOf(command.kind, args)))
+    batchHasScriptText_ = true;
   if (script == nullptr) return appendCommand(request, args);
   std::vector<std::string_view> words(args.begin(), args.end());
-  words[0] = equalsIgnoreCase(args[0], "evalsha") ? "eval" : "eval_ro";
+  words[0] = byText(command).name;
   words[1] = *script;
   appendCommand(request, words);
 }

@@ -84,6 +84,7 @@ void RespSession::countAnswer(std::string_view answer, Duration time) {
   if (answer.empty() || pending_.empty()) return;
   Statistics& statistics = server_.statistics;
   if (std::exchange(address_, Address::NotNeeded) == Address::Missing) logSenders(answer);
+  if (user()) logDenials(answer);
   if (transaction) {
     countTransaction(statistics, *pending_[0].command, *transaction, answer, time);
     return logIfSlow(1, time);
@@ -94,6 +95,38 @@ void RespSession::countAnswer(std::string_view answer, Duration time) {
     countReply(statistics, *pending.command, takeReply(answer), share);
   }
   logIfSlow(done, time);
+}
+
+// The store's error does not name the key, so the session judges the command once more.
+void RespSession::logDenials(std::string_view answer) {
+  if (transaction) {
+    if (!isErrorReply(takeReply(answer))) return;
+    const std::string request = beginRequest({}) + transaction->commands;
+    const std::optional<RequestReader> reader = RequestReader::open(request);
+    RequestState state = {
+        .version = server_.version(), .database = client.database, .user = user().get()};
+    if (const auto rejection = reader ? acl::checkTransaction(*reader, state) : std::nullopt)
+      logDenial(acl::attemptOf(rejection->denial, "multi"), userName());
+    return;
+  }
+  const acl::Caller caller = {user().get(), client.database, server_.version()};
+  std::uint64_t work = 0;
+  std::uint64_t next = answered_;
+  for (const PendingCommand& pending : pending_) {
+    const auto input = std::string_view(input_).substr(std::exchange(next, pending.end));
+    if (!takeReply(answer).starts_with("-NOPERM ")) continue;
+    Parser parser;
+    if (parser.parse(input, maxItemBytes, true) != Parser::Outcome::Complete) continue;
+    if (const auto rejection = acl::checkCommand(caller, *pending.command, parser.words(), work))
+      logDenial(acl::attemptOf(rejection->denial, "toplevel"), userName());
+  }
+}
+
+void RespSession::logDenial(const acl::DeniedAttempt& attempt, std::string_view user) {
+  std::string line = describeClient(*this);
+  line.pop_back();
+  Statistics& statistics = server_.statistics;
+  statistics.denials.add(attempt, user, std::move(line), statistics.slowLog.wallClock());
 }
 
 // A script's reply does not tell what it has done.

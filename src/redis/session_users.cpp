@@ -2,6 +2,7 @@
 // answers itself, by the member's data, after a read index that it asked for when it had them.
 #include <algorithm>
 
+#include "redis/acl/logout.h"
 #include "redis/acl/permission.h"
 #include "redis/commands/sentinel.h"
 #include "redis/pubsub/commands.h"
@@ -16,14 +17,21 @@ bool runsInSession(const CommandSpec* command) {
   return std::holds_alternative<CommandSpec::SessionHandler>(command->handler);
 }
 
-// The name with which these words log in.
-std::optional<std::string_view> loginNameOf(const CommandSpec& command, Args args) {
-  if (command.name == "auth") return args.size() == 3 ? args[1] : acl::defaultUserName;
-  std::optional<std::string_view> name;
-  for (std::size_t i = 2; command.name == "hello" && i + 2 < args.size(); i += 2) {
-    if (equalsIgnoreCase(args[i], "auth")) name = args[++i];
+struct Login {
+  std::string_view name;
+  std::string_view password;
+};
+
+std::optional<Login> loginOf(const CommandSpec& command, Args args) {
+  if (command.is(CommandKind::Auth))
+    return Login{args.size() == 3 ? args[1] : acl::defaultUserName, args.back()};
+  std::optional<Login> login;
+  for (std::size_t i = 2; command.is(CommandKind::Hello) && i + 2 < args.size(); i += 2) {
+    if (!equalsIgnoreCase(args[i], "auth")) continue;
+    login = {args[i + 1], args[i + 2]};
+    ++i;
   }
-  return name;
+  return login;
 }
 
 bool hasRightsOfGuest(const RespSession& session) {
@@ -33,7 +41,7 @@ bool hasRightsOfGuest(const RespSession& session) {
 // Clients need Sentinel's events to fail over, so no rule for channels withholds them.
 bool subscribesOnlyToEvents(const RespSession& session, const CommandSpec& command, Args args) {
   if (session.subscriber.isAtSentinelPort) return pubsub::subscribes(command);
-  return command.name == "subscribe" &&
+  return command.is(CommandKind::Subscribe) &&
          std::ranges::all_of(args.subspan(1), pubsub::isSentinelChannel);
 }
 
@@ -51,15 +59,47 @@ bool allowsSubscriptions(const acl::Rules& rules, const pubsub::Subscriber& subs
 }  // namespace
 
 void ServerContext::onUsersChanged(const acl::Users& users) {
+  for (const auto& [id, session] : sessions) session->followUsers(users);
+}
+
+void ServerContext::onCallsDenied(acl::UserId user, std::string_view address,
+                                  std::span<const acl::DeniedAttempt> calls) {
   for (const auto& [id, session] : sessions) {
-    const acl::UserPointer& user = users.findEnabled(session->userId());
-    if (user == session->user()) continue;
-    if (waiters != nullptr) waiters->onUserChanged(id);
-    user ? session->setUser(user) : session->revoke();
+    if (!session->isWaiting() || session->userId() != user || session->client.address != address)
+      continue;
+    for (const acl::DeniedAttempt& call : calls) session->logDenial(call, session->userName());
   }
 }
 
+acl::DefaultUser ServerContext::defaultUser() const {
+  const Dataset* known = data();
+  return known != nullptr ? known->users.ofDefault : acl::DefaultUser();
+}
+
+void RespSession::followUsers(const acl::Users& users) {
+  if (!user()) {
+    const auto [isOff, logouts] = users.ofDefault;
+    const bool isLoggedOut =
+        std::exchange(logoutsAtLogin_, logouts) != logouts && !users.spares(userName(), client.id);
+    if (client.isAuthenticated && (isLoggedOut || (isOff && !client.isAdmin))) revoke();
+    return;
+  }
+  const bool isSpared = !users.findEnabled(userId()) && users.spares(userName(), client.id);
+  const acl::UserPointer& next =
+      users.findEnabled(isSpared ? users.find(userName())->id : userId());
+  if (next == user()) return;
+  if (server_.waiters != nullptr) server_.waiters->onUserChanged(client.id);
+  next ? setUser(next) : revoke();
+}
+
+void RespSession::resetLogin() {
+  client.isAuthenticated = server_.password.empty() && !server_.defaultUser().isOff;
+  client.isAdmin = false;
+  setUser(nullptr);
+}
+
 void RespSession::setUser(acl::UserPointer next) {
+  if (!next) logoutsAtLogin_ = server_.defaultUser().logouts;
   subscriber.user = std::move(next);
   reviewSubscriptions();
 }
@@ -77,24 +117,24 @@ void RespSession::revoke() {
 
 // A request has one user, so a transaction cannot change it.
 bool RespSession::changesUser(const CommandSpec& command) const {
-  const auto login = loginNameOf(command, parser_.words());
-  return login && *login != userName();
+  const auto login = loginOf(command, parser_.words());
+  return login && login->name != userName();
 }
 
 // Whether the answer to the command that was just parsed must not come from stale users.
 bool RespSession::dependsOnUsers(const CommandSpec& command) const {
-  const std::string_view name = command.name;
-  if (transaction || name == "multi") {
+  if (transaction || command.is(CommandKind::Multi)) {
     if (!user()) return false;
     // The store checks again at EXEC, so only a denial is final here.
-    return checkUser(command) ||
-           (name == "exec" && transaction && std::ranges::any_of(transaction->rows, runsInSession));
+    return checkUser(command) || (command.is(CommandKind::Exec) && transaction &&
+                                  std::ranges::any_of(transaction->rows, runsInSession));
   }
-  if (const auto login = loginNameOf(command, parser_.words())) {
-    return *login != acl::defaultUserName;
+  if (const auto login = loginOf(command, parser_.words())) {
+    return login->name != acl::defaultUserName ||
+           (server_.defaultUser().isOff && !server_.isAdminPassword(login->password));
   }
-  if (user()) return name != "quit" && name != "reset";
-  return name == "acl|getuser" || name == "acl|list" || name == "acl|users";
+  if (user()) return !command.has(CommandSpec::NoAuth);
+  return command.hasTrait(trait::readsUsers);
 }
 
 // Works like makeCatchUpRequest(), with a read index. One serves all commands that have arrived, so
@@ -114,43 +154,64 @@ std::optional<Rejection> RespSession::checkUser(const CommandSpec& command) cons
   const Dataset* data = user() ? server_.data() : nullptr;
   if (data == nullptr || command.has(CommandSpec::NoAuth)) return std::nullopt;
   if (hasRightsOfGuest(*this) && isOpenToGuests(command, parser_.words())) return std::nullopt;
-  const acl::User* current = data->users.findEnabled(userId()).get();
   const DatabaseIndex database =
       transaction ? transaction->selects.value_or(client.database) : client.database;
+  const acl::Caller caller = {data->users.findEnabled(userId()).get(), database, server_.version()};
   std::uint64_t work = 0;
   Args words = parser_.words();
   if (subscribesOnlyToEvents(*this, command, words)) words = words.first(1);
-  auto rejection = acl::checkCommand(current, command, words, database, work);
-  if (!transaction || command.name != "exec") return rejection;
+  auto rejection = acl::checkCommand(caller, command, words, work);
+  if (!transaction || !command.is(CommandKind::Exec)) return rejection;
   const Transaction& multi = *transaction;
   for (std::size_t i = 0; i < multi.rows.size() && !rejection; ++i) {
     if (!runsInSession(multi.rows[i])) continue;
     const std::vector<std::string_view> args(multi.queued[i].begin(), multi.queued[i].end());
-    rejection = acl::checkCommand(current, *multi.rows[i], args, database, work);
+    rejection = acl::checkCommand(caller, *multi.rows[i], args, work);
   }
   return rejection;
 }
 
-// The store would judge the EVAL that takes the place of this EVALSHA, so the user needs both.
-bool RespSession::mayResendScript(const CommandSpec& command) const {
-  const char* name = command.name == "evalsha" ? "eval" : "eval_ro";
-  return !checkUser(command) && !checkUser(*findCommand(name, latestVersion));
+// Under an earlier version, CLIENT KILL USER holds only for this member.
+std::optional<PendingRequest> RespSession::makeLogoutRequest(const CommandSpec& command) {
+  if (!command.is(CommandKind::KillClients) || transaction) return std::nullopt;
+  const std::optional<std::string_view> name = beginLogout(*this, parser_.words());
+  if (!name) return std::nullopt;
+  if (const auto rejection = server_.checkInForce(firstVersionWithLogouts, command.name))
+    return makeCatchUpRequest(*rejection);
+  PendingRequest request = {.bytes = encodeHeader(true)};
+  acl::appendLogout(request.bytes, *name, client.id);
+  return request;
 }
 
-std::string RespSession::encodeHeader(bool isAudited) {
-  address_ = isAudited ? Address::Missing : Address::NotNeeded;
-  if (isAudited && (user() || server_.version() >= firstVersionWithUsers)) address_ = Address::Sent;
+void RespSession::queueLogout(Transaction& multi) {
+  if (server_.checkInForce(firstVersionWithLogouts, {})) return;
+  if (const std::optional<std::string_view> name = beginLogout(*this, parser_.words())) {
+    acl::appendLogout(multi.commands, *name, client.id);
+    multi.writes = multi.sendsAddress = true;
+  }
+}
+
+// The address also leads a script's denied calls to the ACL LOG of this member.
+bool RespSession::needsAddress(const CommandSpec& command) const {
+  return command.has(CommandSpec::Audited) || (user() && command.runsScript());
+}
+
+std::string RespSession::encodeHeader(bool sendsAddress) {
+  address_ = sendsAddress ? Address::Missing : Address::NotNeeded;
+  if (sendsAddress && (user() || server_.version() >= firstVersionWithUsers))
+    address_ = Address::Sent;
+  const bool isAdmin = client.isAdmin && server_.version() >= firstVersionWithLogouts;
   return beginRequest({.protocol = client.protocol,
                        .limits = server_.limits,
                        .isTransaction = transaction.has_value(),
                        .watches = transaction ? watches : std::vector<Watch>(),
                        .database = client.database,
                        .isDiskFull = setsDiskFullFlag(),
-                       .user = userId(),
+                       .user = user() ? userId() : acl::idOfDefault(logoutsAtLogin_, isAdmin),
                        .address = address_ == Address::Sent ? client.address : std::string()});
 }
 
-// Call it for each CommandSpec::Audited of a batch that has begun.
+// Call it for each command that needsAddress(), in a batch that has begun.
 void RespSession::addAddress(std::string& request) {
   if (address_ != Address::NotNeeded) return;
   const std::size_t size = encodeHeader(false).size();

@@ -100,6 +100,7 @@ struct Statistics {
   std::uint64_t limitErrors = 0;
   std::string lastLimitError = {};
   DeniedCounts denied = {};
+  acl::DenialLog denials = {};
   std::function<void()> onReset = [] {};  // for the server's own counters, at CONFIG RESETSTAT
 
   void addDenied(Denied reason) { ++denied.at(std::to_underlying(reason)); }

@@ -66,7 +66,10 @@ bool ReservedFolder::takeWasFull() { return std::exchange(wasFull_, false); }
 
 Result<std::unique_ptr<File>> ReservedFolder::create(const std::string& name) {
   Result<std::unique_ptr<File>> file = folder_.create(name);
-  while (!file && makeRoom(file.error(), 0) != 0) file = folder_.create(name);
+  // The steps grow, since no amount helps if the disk lacks inodes.
+  for (std::uint64_t bytes = 0; !file && makeRoom(file.error(), bytes) != 0;
+       bytes += bytes + stepBytes_)
+    file = folder_.create(name);
   if (!file) return file;
   return std::make_unique<WrittenFile>(*this, std::move(*file));
 }

@@ -9,8 +9,9 @@ import os
 import random
 import re
 
+from server.support.release import server_of
 from server.support.servers import PATIENT, ServerTest, encode
-from support.marks import mark
+from support.marks import SLOW, mark
 
 MARK = mark(computes=True)
 DEFAULT_SEEDS = 50
@@ -134,3 +135,27 @@ class RulesAgreement(ServerTest):
         for name in self.names:
             with self.subTest(name):
                 self.assertCountEqual(self.ours[name].categories, self.theirs[name].categories)
+
+
+@mark(tier=SLOW)
+class HeldVersion(ServerTest):
+    def test_release_0_16_gives_the_same_replies_and_verdicts(self):
+        old = self.member(*PATIENT)
+        old.command[0] = server_of("0.16.0")
+        servers = old.start(), self.single(*PATIENT, "--max-version", "5")
+        for server in servers:
+            self.assertEqual(server.call("ACL", "SETUSER", "plain"), "OK")
+        rows, categories = commands_of(old), old.call("ACL", "CAT")
+        names = sorted({*rows, *commands_of(self.redis()), "hexpire", "acl|new", "get|1", "@new"})
+        scripted = [name for name, row in rows.items() if "noscript" not in row.flags]
+        for name in names:
+            script = "EVAL", "return redis.call(unpack(ARGV))", 0, *name.split("|"), 1, 1, 1
+            for call in ("ACL", "SETUSER", "u", f"-{name}"), ("ACL", "SETUSER", "u", f"-{name}|1"):
+                self.assertEqual(*(each.call(*call) for each in servers))
+            self.assertEqual(*(each.call(*script) for each in servers))
+        for seed in range(DEFAULT_SEEDS):
+            draw = random.Random(seed)
+            rules = draw_rules(draw, sorted(rows), categories)
+            calls = {name: draw_call(draw, row) for name, row in rows.items()}
+            self.assertEqual(*(try_calls(each, rules, calls, scripted) for each in servers), seed)
+            self.assertEqual(*(each.call("ACL", "LIST") for each in servers), seed)

@@ -6,7 +6,7 @@ import re
 import shutil
 
 from server.support.operating import (HOSTS, OPERATING, RECOVERING, SECURITY, STEPS, UNDOING,
-                                      Upgrader)
+                                      Upgrader, without_chance)
 from server.support.release import server_of
 from server.support.rescue import run
 from server.support.servers import PROGRAM
@@ -21,7 +21,7 @@ MEMBERS = HOSTS[:3]
 
 def in_any_order(lines):
     """Leaves out what depends on the earlier procedures: IDs, numbers of keys, and versions."""
-    for line in lines:
+    for line in map(without_chance, lines):
         if re.match(r"(\d+|\.\.\.) +db\d:8001 ", line):
             yield "..."
         else:

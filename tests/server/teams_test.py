@@ -1,5 +1,6 @@
-"""BullMQ and Sidekiq on one cluster, as two users with the rules of docs/server/users.md."""
+"""Job queues on one cluster, as users with the rules of docs/server/users.md."""
 
+import importlib.util
 import re
 import shlex
 import shutil
@@ -12,12 +13,15 @@ from support.process import until
 from support.skips import need
 
 MARK = mark(tier=SLOW, sanitizers=False, computes=True)
-DATABASES = {"bullmq": 1, "sidekiq": 2}
+DATABASES = {"bullmq": 1, "sidekiq": 2, "celery": 3}
 
 
 def rules_of(team):
-    rules = re.search(r"acl setuser shop reset on .* (db=1 .*)", manual.page("server/users"))[1]
-    return shlex.split(rules.replace("shop", team).replace("db=1", f"db={DATABASES[team]}"))
+    page, number = manual.page("server/users"), DATABASES[team]
+    rules = re.search(r"acl setuser shop reset on .* (db=1 .*)", page)[1]
+    if team == "celery":
+        rules += re.search(r"acl setuser shop( .*celery.*)", page)[1]
+    return shlex.split(re.sub(r"(?<=[=/])1", str(number), rules.replace("shop", team)))
 
 
 class Teams(QueueTest):
@@ -33,8 +37,8 @@ class Teams(QueueTest):
                          "OK")
         worker = self.copy_section(library)
         for file in (self.folder / name for name in files):
-            file.write_text(file.read_text().replace(self.with_ports(address),
-                                                     self.with_ports(with_login)))
+            file.write_text(re.sub(self.with_ports(address), self.with_ports(with_login),
+                                   file.read_text()))
         self.start(worker)
         return self.start(producer)
 
@@ -62,6 +66,15 @@ class Teams(QueueTest):
             self.assertEqual(client.call(*way, "KEYS", key), [])
             self.assertEqual(client.call(*way, "SCAN", 0, "MATCH", key, "COUNT", 10_000), ["0", []])
             self.assertEqual(client.call(*way, "FLUSHDB"), "OK")
+
+    def test_celery_runs_without_a_denial(self):
+        need(importlib.util.find_spec("celery"), "Celery (Debian: python3-celery)")
+        producer = self.start_team("Celery", ["tasks.py"], "127.0.0.1:7001/[01]",
+                                   "celery:secret@127.0.0.1:7001/3", "python3 produce.py")
+        producer.child.stdin.write(b"0 0\n1 1\n")
+        self.await_runs(range(2))
+        self.assertEqual(self.start("python3 -m celery -A tasks inspect ping -t 3").child.wait(), 0)
+        self.assertEqual(self.home.call("ACL", "LOG"), [])
 
     def test_both_complete_jobs_and_neither_reaches_the_others_data(self):
         (self.folder / "node_modules").symlink_to(PACKAGES / "node_modules")

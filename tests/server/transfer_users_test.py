@@ -67,6 +67,25 @@ class Users(TransferTest):
         self.expect(run("import", url(old), self.file), 0, "Not copied: user 'two'")
         self.assertEqual(self.version(), 2)
 
+    def test_the_notes_name_what_would_let_strangers_in_and_what_vanishes(self):
+        old = self.source()
+        old.call("FUNCTION", "LOAD",
+                 "#!lua name=billing\nredis.register_function('f', function() end)")
+        old.call("ACL", "SETUSER", "reader", "+function|list")
+        source = f"redis://reader:secret@127.0.0.1:{old.port}"
+        old.call("ACL", "SETUSER", "default", "-flushall")
+        self.expect(run("import", source, self.file), 0, "limits the user 'default'",
+                    "users 'reader', 'retired' and 'shop'", "--no-users", "libraries 'billing'")
+        old.call("ACL", "SETUSER", "default", "off")
+        self.expect(run("import", "--no-users", source, self.file), 0, "ACL SETUSER default off")
+        self.assertEqual(self.restored().call("ACL", "USERS"), ["default"])
+
+    def test_a_rule_for_an_unknown_command_needs_version_6(self):
+        member = self.single()
+        self.assertEqual(member.call("ACL", "SETUSER", "shop", "+@all", "-json.set"), "OK")
+        self.expect(run("import", url(member), self.file), 0, "store version 6")
+        self.assertEqual(self.restored().call("ACL", "LIST"), member.call("ACL", "LIST"))
+
     def test_users_beyond_the_limit_are_named(self):
         old = self.redis()
         pipeline(old.client(), [("ACL", "SETUSER", f"u{n:04}") for n in range(1025)])

@@ -18,7 +18,8 @@ namespace {
 using RuleResult = std::expected<void, std::string_view>;
 
 static_assert(maxRuleWords == 1024 && maxPasswords == 16 && maxPasswordBytes == 1024 &&
-                  maxPatterns == 64 && maxPatternBytes == 256 && databaseCount == 16,
+                  maxPatterns == 64 && maxPatternBytes == 256 && databaseCount == 16 &&
+                  maxCommandRules == 512,
               "The texts of errors name these values.");
 constexpr std::string_view badRuleSyntax = "Syntax error";
 constexpr std::string_view unknownRuleName = "Unknown command or category name in ACL";
@@ -120,31 +121,39 @@ RuleResult applyDatabaseRule(Rules& rules, std::string_view list) {
   return {};
 }
 
-// Returns nothing for an unknown name. That of a category begins with `@`.
-std::optional<CommandSet> commandsNamed(std::string_view name) {
+// The name of a category begins with `@`. A rule also holds for the commands of later versions.
+CommandSet commandsNamed(std::string_view name) {
   if (name == "@all") return CommandSet().set();
-  const auto category = name.starts_with('@') ? categoryBit(name.substr(1)) : std::nullopt;
+  const std::uint32_t category = name.starts_with('@') ? categoryBit(name.substr(1)) : 0;
   CommandSet named;
-  for (const CatalogEntry& entry : catalog()) {
-    if (category ? (entry.categories & *category) != 0 : isWithinCommand(entry.name, name)) {
-      named.set(entry.index);
-    }
-  }
-  if (!category && named.none()) return std::nullopt;
+  for (const CatalogEntry& entry : catalog())
+    named[entry.index] = (entry.categories & category) != 0 || isWithinCommand(entry.name, name);
   return named;
 }
 
-RuleResult applyCommandRule(Rules& rules, std::string_view word) {
-  const std::string rule = lowerCase(word);
-  const std::string_view name = std::string_view(rule).substr(1);
-  const std::optional<CommandSet> named = commandsNamed(name);
-  if (!named) {
-    const std::optional<CommandSet> parent = commandsNamed(name.substr(0, name.find('|')));
-    if (!parent || parent->count() != 1) return std::unexpected(unknownRuleName);
+bool mayNameCommand(std::string_view name) {
+  return !name.empty() && name.size() <= maxUnknownNameBytes && !name.starts_with('|') &&
+         name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_.-|") ==
+             std::string_view::npos;
+}
+
+RuleResult checkCommandRule(std::string_view rule, MachineVersion version) {
+  const std::string_view name = rule.substr(1);
+  if (name == "@all" || (name.starts_with('@') && categoryBit(name.substr(1)) != 0)) return {};
+  if (countNamesWithin(name, version) != 0) return {};
+  // By one fixed version, so that no later command makes a stored rule invalid.
+  if (countNamesWithin(name.substr(0, name.find('|')), firstVersionWithUsers) == 1)
     return std::unexpected("Rules for a first argument are not supported. For SELECT, use 'db='");
-  }
+  if (version >= firstVersionWithAnyName && rule[0] == '-' && mayNameCommand(name)) return {};
+  return std::unexpected(unknownRuleName);
+}
+
+// Takes a valid rule in lower case.
+RuleResult applyCommandRule(Rules& rules, const std::string& rule) {
+  const std::string_view name = std::string_view(rule).substr(1);
+  const CommandSet named = commandsNamed(name);
   const bool allows = rule[0] == '+';
-  rules.commands = allows ? rules.commands | *named : rules.commands & ~*named;
+  rules.commands = allows ? rules.commands | named : rules.commands & ~named;
   if (name == "@all") {
     rules.beginsWithAllCommands = allows;
     rules.commandRules.clear();
@@ -154,7 +163,8 @@ RuleResult applyCommandRule(Rules& rules, std::string_view word) {
   std::erase_if(rules.commandRules,
                 [&](std::string_view earlier) { return isWithinCommand(earlier.substr(1), name); });
   rules.commandRules.push_back(rule);
-  return {};
+  if (rules.commandRules.size() <= maxCommandRules) return {};
+  return std::unexpected("A user has at most 512 rules for commands");
 }
 
 RuleResult applyKeyword(Rules& rules, std::string_view word) {
@@ -188,10 +198,14 @@ RuleResult applyKeyword(Rules& rules, std::string_view word) {
 }
 
 // After an error, the rules may be half changed.
-RuleResult applyRule(Rules& rules, std::string_view word) {
+RuleResult applyRule(Rules& rules, std::string_view word, MachineVersion version) {
   if (isPasswordRule(word)) return applyPasswordRule(rules, word);
   if (isDatabaseRule(word)) return applyDatabaseRule(rules, word.substr(3));
-  if (beginsWithOneOf(word, "+-")) return applyCommandRule(rules, word);
+  if (beginsWithOneOf(word, "+-")) {
+    const std::string rule = lowerCase(word);
+    const RuleResult checked = checkCommandRule(rule, version);
+    return checked ? applyCommandRule(rules, rule) : checked;
+  }
   if (beginsWithOneOf(word, "~%")) return applyKeyRule(rules, word);
   if (word.starts_with('&')) {
     return addPattern(rules.channels, word.substr(1), Access::ReadWrite, channelAfterStar);
@@ -250,16 +264,17 @@ std::string joinRules(const RuleWords& words) {
 
 }  // namespace
 
-std::expected<Rules, std::string> applyRules(Rules rules, Args words) {
+std::expected<Rules, std::string> applyRules(Rules rules, Args words, MachineVersion version) {
   if (words.size() > maxRuleWords) return std::unexpected(std::string(tooManyRules));
   for (std::size_t i = 0; i < words.size(); ++i) {
-    const RuleResult result = applyRule(rules, words[i]);
+    const RuleResult result = applyRule(rules, words[i], version);
     if (!result) return std::unexpected(ruleError(words, i, result.error()));
   }
   return rules;
 }
 
-std::expected<std::vector<std::string>, std::string> hashPasswords(Args words) {
+std::expected<std::vector<std::string>, std::string> hashPasswords(Args words,
+                                                                   MachineVersion version) {
   if (words.size() > maxRuleWords) return std::unexpected(std::string(tooManyRules));
   RuleWords hashed;
   for (std::size_t i = 0; i < words.size(); ++i) {
@@ -269,7 +284,7 @@ std::expected<std::vector<std::string>, std::string> hashPasswords(Args words) {
       hashed.push_back((addsPassword(words[i]) ? '#' : '!') + *hash);
     } else {
       Rules scratch;
-      const RuleResult result = applyRule(scratch, words[i]);
+      const RuleResult result = applyRule(scratch, words[i], version);
       if (!result) return std::unexpected(ruleError(words, i, result.error()));
       hashed.emplace_back(words[i]);
     }

@@ -10,17 +10,16 @@
 #include <vector>
 
 #include "redis/acl/limits.h"
+#include "redis/commands/traits.h"
 #include "redis/limits.h"
 #include "redis/protocol/words.h"
+#include "redis/versions.h"
 
 namespace raft::redis {
 struct CommandSpec;
 }
 
 namespace raft::redis::acl {
-
-// What a command does with a key's value, or what a pattern grants. EXISTS needs None.
-enum class Access : std::uint8_t { None = 0, Read = 1, Write = 2, ReadWrite = 3 };
 
 struct Pattern {
   std::string text = {};
@@ -50,11 +49,13 @@ struct Rules {
 
 // Applies the words of an ACL SETUSER that follow the name, or returns the error reply. An error
 // quotes only a rule for commands, keys, channels or databases. It gives the number of any other.
-std::expected<Rules, std::string> applyRules(Rules rules, Args words);
+std::expected<Rules, std::string> applyRules(Rules rules, Args words,
+                                             MachineVersion version = latestVersion);
 
 // Turns `>password` into `#hash` and `<password` into `!hash`, so that the words may go to the log.
 // Returns the error reply if a word is no valid rule, since it may be a password without its `>`.
-std::expected<std::vector<std::string>, std::string> hashPasswords(Args words);
+std::expected<std::vector<std::string>, std::string> hashPasswords(
+    Args words, MachineVersion version = latestVersion);
 std::string hashOfPassword(std::string_view password);
 // Whether the user is on, and has `nopass` or this password. Hashes are compared in constant time.
 bool acceptsHash(const Rules& rules, std::string_view hash);
@@ -76,7 +77,8 @@ Description describe(const Rules& rules);
 struct Denial {
   enum class Reason : std::uint8_t { Command, Key, Channel, Database, TooManySteps };
   Reason reason = Reason::Command;
-  std::string_view command = {};  // its name in the table, which outlives the words
+  std::string_view command = {};      // its name in the table, which outlives the words
+  std::string_view object = command;  // the key or the channel among the words, if it is one
 
   // The error reply, which begins with "NOPERM ".
   std::string text(std::string_view user) const;
@@ -95,7 +97,6 @@ bool maySubscribe(const Rules& rules, std::string_view name, bool isPattern);
 bool mayDeliver(const Rules& rules, std::string_view channel);
 
 // The names of categories have no `@`.
-std::vector<std::string_view> categoryNames();
 std::vector<std::string_view> categoriesOf(const CommandSpec& command);
 // The names of our commands in a category, ignoring case. Returns nothing if it is unknown.
 std::optional<std::vector<std::string_view>> commandsInCategory(std::string_view category);

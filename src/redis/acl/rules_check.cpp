@@ -41,39 +41,46 @@ bool onlyGetsFields(Args words) {
   return true;
 }
 
-Access accessToFirstKey(const CatalogEntry& entry, Args args) {
+Access accessToFirstKey(const CommandSpec& command, Args args) {
   const auto isGet = [](std::string_view word) { return equalsIgnoreCase(word, "get"); };
-  if (entry.shape == Shape::Set && std::ranges::any_of(args.subspan(3), isGet)) {
+  if (command.operands == Operands::Set && std::ranges::any_of(args.subspan(3), isGet)) {
     return Access::ReadWrite;
   }
-  if (entry.shape == Shape::Bitfield && onlyGetsFields(args.subspan(2))) return Access::Read;
-  return entry.firstKey;
+  if (command.operands == Operands::Bitfield && onlyGetsFields(args.subspan(2)))
+    return Access::Read;
+  return command.needs.firstKey;
 }
 
-Args movableKeysOf(Shape shape, const KeyRange& range, Args args) {
-  if (shape == Shape::StreamRead) return streams::keysOfRead(args);
+Args movableKeysOf(Operands operands, const KeyRange& range, Args args) {
+  if (operands == Operands::StreamRead) return streams::keysOfRead(args);
   if (range.countAt == 0) return {};
   const Args rest = args.subspan(range.countAt + 1);
   const std::int64_t count = parseInteger(args[range.countAt]).value_or(0);
   return count < 0 || count > std::ssize(rest) ? Args() : rest.first(count);
 }
 
-bool allowsKeys(const Rules& rules, const CatalogEntry& entry, const KeyRange& range, Args args,
-                std::uint64_t& steps) {
-  Access needed = accessToFirstKey(entry, args);
+// Returns null if all keys are allowed.
+const std::string_view* findDeniedKey(const Rules& rules, const CommandSpec& command, Args args,
+                                      std::uint64_t& steps) {
+  Access needed = accessToFirstKey(command, args);
   const auto allowsNext = [&](std::string_view key) {
-    return matchesAny(rules.keys, key, std::exchange(needed, entry.otherKeys), steps);
+    return matchesAny(rules.keys, key, std::exchange(needed, command.needs.otherKeys), steps);
   };
+  const KeyRange& range = command.keys;
   const std::int64_t last = range.last < 0 ? std::ssize(args) + range.last : range.last;
   for (std::int64_t index = range.first; index > 0 && index <= last; index += range.step) {
-    if (!allowsNext(args[index])) return false;
+    if (!allowsNext(args[index])) return &args[index];
   }
-  return std::ranges::all_of(movableKeysOf(entry.shape, range, args), allowsNext);
+  for (const std::string_view& key : movableKeysOf(command.operands, range, args)) {
+    if (!allowsNext(key)) return &key;
+  }
+  return nullptr;
 }
 
-Args channelsAmong(Shape shape, Args args) {
-  if (shape == Shape::OneChannel) return args.subspan(1, 1);
-  return shape == Shape::Channels || shape == Shape::ChannelPatterns ? args.subspan(1) : Args();
+Args channelsAmong(Operands operands, Args args) {
+  if (operands == Operands::OneChannel) return args.subspan(1, 1);
+  return operands == Operands::Channels || operands == Operands::ChannelPatterns ? args.subspan(1)
+                                                                                 : Args();
 }
 
 // As in Redis, a subscribed pattern must equal one of the user's.
@@ -91,19 +98,21 @@ bool allowsDatabase(const Rules& rules, std::string_view number) {
   return !index || rules.databases[*index];
 }
 
-bool allowsDatabases(const Rules& rules, Shape shape, const CommandSpec& command, Args args,
+bool allowsDatabases(const Rules& rules, const CommandSpec& command, Args args,
                      std::size_t selected) {
   if (rules.databases.all()) return true;
+  const Operands operands = command.operands;
   const bool hasKeys = command.keys.first != 0 || command.has(CommandSpec::MovableKeys);
-  if ((hasKeys || shape == Shape::WholeDatabase) && !rules.databases[selected]) return false;
+  if ((hasKeys || operands == Operands::WholeDatabase) && !rules.databases[selected]) return false;
   const auto allows = [&](std::string_view number) { return allowsDatabase(rules, number); };
-  switch (shape) {
-    case Shape::AllDatabases: return false;
-    case Shape::Databases: return std::ranges::all_of(args.subspan(1), allows);
-    case Shape::Move: return allows(args[2]);
-    case Shape::Copy: return std::ranges::all_of(args.subspan(3), allows);  // only DB has a number
+  switch (operands) {
+    case Operands::AllDatabases: return false;
+    case Operands::Databases: return std::ranges::all_of(args.subspan(1), allows);
+    case Operands::Move: return allows(args[2]);
+    case Operands::Copy:
+      return std::ranges::all_of(args.subspan(3), allows);  // only DB has a number
     default:
-      return std::ranges::all_of(channelsAmong(shape, args),
+      return std::ranges::all_of(channelsAmong(operands, args),
                                  [&](std::string_view name) { return mayDeliver(rules, name); });
   }
 }
@@ -131,25 +140,22 @@ std::optional<Denial> check(const Rules& rules, const CommandSpec& command, Args
                             std::size_t database, std::uint64_t& work) {
   using Reason = Denial::Reason;
   if (command.has(CommandSpec::NoAuth)) return std::nullopt;
-  const CatalogEntry* entry = entryOf(command, args);
-  if (entry == nullptr) return Denial{Reason::Command, command.name};
-  if (!allowsDatabases(rules, entry->shape, command, args, database)) {
-    return Denial{Reason::Database, entry->name};
-  }
-  if (!rules.commands[entry->index]) return Denial{Reason::Command, entry->name};
+  const CatalogEntry& entry = entryOf(command, args);
+  if (!allowsDatabases(rules, command, args, database)) return Denial{Reason::Database, entry.name};
+  if (!rules.commands[entry.index]) return Denial{Reason::Command, entry.name};
 
   const std::uint64_t budget = work < maxWork ? maxMatchSteps : maxCheapMatchSteps;
   std::uint64_t steps = budget;
-  const Args channels = channelsAmong(entry->shape, args);
-  const bool isAllowed =
-      allowsKeys(rules, *entry, command.keys, args, steps) &&
-      std::ranges::all_of(channels, [&](std::string_view name) {
-        return allowsChannel(rules, name, entry->shape == Shape::ChannelPatterns, steps);
-      });
+  const Args channels = channelsAmong(command.operands, args);
+  const bool arePatterns = command.operands == Operands::ChannelPatterns;
+  const std::string_view* denied = findDeniedKey(rules, command, args, steps);
+  for (const std::string_view& name : channels) {
+    if (denied == nullptr && !allowsChannel(rules, name, arePatterns, steps)) denied = &name;
+  }
   work += (budget - steps) * workPerMatchStep;
-  if (isAllowed) return std::nullopt;
-  if (steps == 0) return Denial{Reason::TooManySteps, entry->name};
-  return Denial{channels.empty() ? Reason::Key : Reason::Channel, entry->name};
+  if (denied == nullptr) return std::nullopt;
+  if (steps == 0) return Denial{Reason::TooManySteps, entry.name};
+  return Denial{channels.empty() ? Reason::Key : Reason::Channel, entry.name, *denied};
 }
 
 bool maySubscribe(const Rules& rules, std::string_view name, bool isPattern) {

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "redis/acl/catalog.h"
+#include "redis/commands/absent.h"
 #include "redis/commands/command.h"
 
 namespace raft::redis::acl::rules_test {
@@ -88,6 +89,17 @@ TEST_F(AclRules, AnErrorNamesTheRule) {
   EXPECT_THAT(listed("(+get ~a)"), testing::HasSubstr("Selectors"));
 }
 
+TEST_F(AclRules, FromVersion6ARuleMayDenyAnyCommand) {
+  for (const std::string_view rule : split("-hexpire -json.set -client|new -new|one")) {
+    EXPECT_FALSE(applyRules({}, split(rule), 5)) << rule;
+    EXPECT_THAT(listed(rule), testing::EndsWith(std::string(rule)));
+  }
+  for (const std::string_view rule : split("+json.set - -@new -select|0 -a>b"))
+    EXPECT_FALSE(applyRules({}, split(rule))) << rule;
+  EXPECT_THAT(listed(numbered("-c", maxCommandRules)), testing::StartsWith("off"));
+  EXPECT_THAT(listed(numbered("-c", maxCommandRules + 1)), testing::HasSubstr("at most"));
+}
+
 TEST_F(AclRules, NeitherAnErrorNorTheHashedWordsHoldAPassword) {
   for (const std::string_view rule :
        split("secret,<secret,#secret,!secret,~a >secret,(>secret)", ',')) {
@@ -118,7 +130,7 @@ TEST_F(AclRules, TheLargestUserSurvivesItsStoredForm) {
   std::set<std::string_view> names;  // a container comes before its subcommands
   for (const CatalogEntry& entry : catalog()) EXPECT_TRUE(names.insert(entry.name).second);
   for (const std::string_view name : names) line.append("+").append(name).append(" ");
-  for (const std::string_view name : categoryNames()) line.append("-@").append(name).append(" ");
+  for (const std::string_view name : categoryNames) line.append("-@").append(name).append(" ");
   EXPECT_THAT(listed(line), testing::StartsWith("off #"));
   for (const std::string& tooMuch :
        {line + ">x", line + "~x", line + "&x", std::string(maxPatternBytes + 2, '~'),
@@ -175,7 +187,10 @@ TEST_F(AclRules, EachCommandHasCategoriesAndReachesNoDataWithoutADatabase) {
   std::set<std::string_view> passing;
   for (const CommandGroup& group : commandGroups()) {
     for (const CommandSpec& row : group.commands) {
-      EXPECT_FALSE(categoriesOf(row).empty()) << "Add " << row.name << " to catalog.cpp.";
+      EXPECT_FALSE(categoriesOf(row).empty()) << row.name << " has no `needs`.";
+      EXPECT_EQ(row.has(CommandSpec::Write),
+                (row.needs.categories.bits & categoryBit("write")) != 0)
+          << row.name;
       const bool getsData = std::holds_alternative<CommandSpec::ReadHandler>(row.handler) ||
                             std::holds_alternative<CommandSpec::WriteHandler>(row.handler);
       if (getsData && !check(rules, row, args, 0, work))
@@ -201,19 +216,24 @@ TEST_F(AclRules, MatchingIsBoundedWork) {
 TEST_F(AclRules, TheCatalogOfVersion5NeverChanges) {
   std::set<std::string> lines;
   for (const CatalogEntry& entry : catalog()) {
+    if (entry.since.value > 5) continue;
     const CommandSpec* row = findCommand(entry.name, 5);
     const CommandSpec spec = row != nullptr ? *row : CommandSpec{};
     std::string line(entry.name);
-    for (const int number : {static_cast<int>(entry.categories), static_cast<int>(entry.firstKey),
-                             static_cast<int>(entry.otherKeys), static_cast<int>(entry.shape),
-                             spec.keys.first, spec.keys.last, spec.keys.step, spec.keys.countAt,
-                             spec.flags & (CommandSpec::NoAuth | CommandSpec::MovableKeys)}) {
+    for (const int number :
+         {static_cast<int>(entry.categories), static_cast<int>(spec.needs.firstKey),
+          static_cast<int>(spec.needs.otherKeys), static_cast<int>(spec.operands), spec.keys.first,
+          spec.keys.last, spec.keys.step, spec.keys.countAt,
+          spec.flags & (CommandSpec::NoAuth | CommandSpec::MovableKeys),
+          spec.traits & (trait::onlyForAdmin | trait::inScriptsAtRedis)}) {
       line.append(" ").append(std::to_string(number));
     }
     lines.insert(line);
   }
-  EXPECT_EQ(xxh3(join({lines.begin(), lines.end()}), 0), 14412335317071797776U);
-  EXPECT_EQ(commandsInCategory("HyperLogLog"), split("pfcount pfadd pfmerge"));
+  for (const auto& [name, isNamed, since] : absentCommands())
+    lines.insert(std::string(name) + (isNamed ? "+" : "-") + std::to_string(since.value));
+  EXPECT_EQ(xxh3(join({lines.begin(), lines.end()}), 0), 12563777349246028569U);
+  EXPECT_EQ(commandsInCategory("HyperLogLog"), split("pfadd pfcount pfmerge"));
   EXPECT_FALSE(commandsInCategory("all"));
 }
 

@@ -10,7 +10,7 @@
 namespace raft::redis::acl {
 namespace {
 
-static_assert(maxUsers <= wire::mostElements && maxRuleWords <= wire::mostElements);
+static_assert(maxUsers + 1 <= wire::mostElements && maxRuleWords <= wire::mostElements);
 
 struct StoredUser {
   UserId id = defaultUserId;
@@ -27,9 +27,14 @@ constinit const UserPointer noUser;
 
 std::uint64_t digestOfUser(const StoredUser& user) { return xxh3(wire::bytesOf(user), 0); }
 
-UserPointer makeUser(UserId id, std::string_view name, Rules rules) {
+StoredUser storedFormOf(const DefaultUser& user) {
+  return {user.logouts, std::string(defaultUserName), {user.isOff ? "off" : "on"}};
+}
+
+UserPointer makeUser(UserId id, std::string_view name, Rules rules, std::uint64_t sparedClient) {
   const std::uint64_t digest = digestOfUser({id, std::string(name), canonicalWords(rules)});
-  return std::make_shared<const User>(User{id, std::string(name), std::move(rules), digest});
+  return std::make_shared<const User>(
+      User{id, std::string(name), std::move(rules), digest, sparedClient});
 }
 
 }  // namespace
@@ -66,13 +71,13 @@ const UserPointer& Users::findEnabled(UserId id) const {
   return found != users.end() && (*found)->id == id && (*found)->rules.isEnabled ? *found : noUser;
 }
 
-bool Users::set(std::string_view name, Rules rules) {
+bool Users::set(std::string_view name, Rules rules, std::uint64_t sparedClient) {
   List list = list_ ? *list_ : List();
   if (const auto old = std::ranges::find(list, name, &User::name); old != list.end()) {
-    *old = makeUser((*old)->id, name, std::move(rules));
+    *old = makeUser((*old)->id, name, std::move(rules), sparedClient);
   } else {
     if (list.size() == maxUsers) return false;
-    list.push_back(makeUser(++lastId_, name, std::move(rules)));
+    list.push_back(makeUser(++lastId_, name, std::move(rules), sparedClient));
   }
   list_ = std::make_shared<const List>(std::move(list));
   return true;
@@ -87,14 +92,31 @@ bool Users::remove(std::string_view name) {
   return true;
 }
 
+bool Users::logOut(std::string_view name, std::uint64_t sparedClient) {
+  if (name == defaultUserName) {
+    ++ofDefault.logouts;
+    sparedClientOfDefault_ = sparedClient;
+    return true;
+  }
+  const UserPointer old = find(name);
+  return remove(name) && set(name, old->rules, sparedClient);
+}
+
+bool Users::spares(std::string_view name, std::uint64_t client) const {
+  if (name == defaultUserName) return client == sparedClientOfDefault_;
+  return find(name) && client == find(name)->sparedClient;
+}
+
 std::uint64_t Users::digest() const {
   std::uint64_t digest = lastId_;
+  if (ofDefault != DefaultUser()) digest += digestOfUser(storedFormOf(ofDefault));
   for (const UserPointer& user : all()) digest += user->digest;
   return digest;
 }
 
 void Users::save(SnapshotSink& sink) const {
   StoredUsers stored = {.lastId = lastId_};
+  if (ofDefault != DefaultUser()) stored.users.push_back(storedFormOf(ofDefault));
   for (const UserPointer& user : all()) {
     stored.users.push_back({user->id, user->name, canonicalWords(user->rules)});
     if (digestOfUser(stored.users.back()) != user->digest) sink.isCorrupt = true;
@@ -112,7 +134,13 @@ bool Users::load(SnapshotSource& source) {
   if (size > source.left()) return false;
   const auto stored = wire::valueOf<StoredUsers>(source.read(size));
   if (!stored || stored->lastId > INT64_MAX) return false;
-  for (const auto& [id, name, words] : stored->users) {
+  std::span named = stored->users;
+  if (!named.empty() && named[0].name == defaultUserName) {
+    ofDefault = {.isOff = std::ranges::count(named[0].words, "off") != 0, .logouts = named[0].id};
+    if (ofDefault == DefaultUser() || storedFormOf(ofDefault).words != named[0].words) return false;
+    named = named.subspan(1);
+  }
+  for (const auto& [id, name, words] : named) {
     if (id <= lastId_ || id > stored->lastId) return false;
     if (find(name) || !checkUserName(name).empty()) return false;
     auto rules = applyRules({}, std::vector<std::string_view>(words.begin(), words.end()));

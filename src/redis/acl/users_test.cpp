@@ -1,63 +1,11 @@
 #include "redis/acl/users.h"
 
-#include <gmock/gmock.h>
-
-#include "redis/keyspace/keyspace_test_support.h"
-#include "redis/waiting/waiters_test_support.h"
+#include "redis/acl/users_test_support.h"
 
 namespace raft::redis::acl::users_test {
 namespace {
 
-using testing::ElementsAre;
-using testing::EndsWith;
-using testing::HasSubstr;
-using testing::IsEmpty;
-using testing::Not;
-using testing::StartsWith;
-
-constexpr std::string_view ok = "+OK\r\n";
-constexpr std::string_view noKey = "-NOPERM No permissions to access a key\r\n";
-
-class NamedUsers : public testing::Test, protected waiters_support::FakeMember {
- protected:
-  NamedUsers() {
-    observer.onKeyChanged = std::bind_front(&Waiters::onKeyChanged, &waiters);
-    observer.onPublish = std::bind_front(&pubsub::Broker::publish, &server.service.broker);
-    observer.onUsersChanged = std::bind_front(&ServerContext::onUsersChanged, &server.service);
-    observer.onAudit = [this](const AuditRecord& record) {
-      audit.emplace_back(record.user)
-          .append(" ")
-          .append(record.address)
-          .append(" ")
-          .append(record.action);
-    };
-    server.store = Store(&observer);
-    server.service.version = [this] { return server.version; };
-    EXPECT_EQ(byAdmin("ACL SETUSER ann on >secret ~a* &a* +@all db=0,1"), ok);
-    EXPECT_EQ(byAnn("AUTH ann secret"), ok);
-    audit.clear();
-  }
-
-  std::string byAdmin(const std::string& lines) { return server.talk(admin, lines + "\n"); }
-  std::string byAnn(const std::string& lines) { return server.talk(ann, lines + "\n"); }
-  // Returns the request for these lines, which stays pending.
-  PendingRequest begin(RespSession& session, const std::string& lines) {
-    session.receive(lines + "\n");
-    return session.processInput(out).value_or(PendingRequest());
-  }
-  // Answers that request, and returns all replies since begin().
-  std::string end(RespSession& session, const PendingRequest& request) {
-    session.complete(server.answer(request), out);
-    return std::exchange(out, {}) + server.talk(session, {});
-  }
-  std::string messages() { return ann.subscriber.outbox.take(out, 1000); }
-
-  Observer observer;
-  RespSession admin{server.service, 101, "h:1"};
-  RespSession ann{server.service, 102, "h:2"};
-  std::vector<std::string> audit;
-  std::string out;
-};
+using namespace users_support;
 
 TEST_F(NamedUsers, LogInAndOut) {
   EXPECT_THAT(byAnn("AUTH ann wrong"), StartsWith("-WRONGPASS"));
@@ -75,7 +23,7 @@ TEST_F(NamedUsers, HaveNoneOfTheAdminsPowers) {
                            "CONFIG SET maxmemory 1", "CONFIG SET redelivery yes"}) {
     EXPECT_THAT(byAnn(line), StartsWith("-NOPERM")) << line;
   }
-  EXPECT_THAT(byAdmin("ACL SETUSER default off"), HasSubstr("cannot be changed"));
+  EXPECT_THAT(byAdmin("ACL SETUSER default -get"), HasSubstr("cannot be changed"));
   server.service.adminPasswords = {"root"};
   EXPECT_THAT(byAdmin("ACL DELUSER ann"), StartsWith("-NOPERM"));
   EXPECT_THAT(byAdmin("AUTH root\nAUTH ann secret\nACL DELUSER ann"), HasSubstr("-NOPERM"));
@@ -93,7 +41,8 @@ TEST_F(NamedUsers, NoPasswordLeavesTheSession) {
   EXPECT_THAT(audit, ElementsAre("default h:1 ACL SETUSER bob #(hidden)",
                                  "default h:1 ACL SETUSER bob !(hidden)"));
   EXPECT_EQ(byAdmin("SLOWLOG LEN"), ":2\r\n");
-  EXPECT_EQ(byAnn("SLOWLOG LEN"), ":0\r\n");
+  EXPECT_EQ(byAnn("SLOWLOG LEN"), ":2\r\n");
+  EXPECT_THAT(byAnn("SLOWLOG GET"), AllOf(StartsWith("*2"), Not(HasSubstr("bob"))));
   EXPECT_THAT(byAdmin("ACL SETUSER bob >x\nACL LIST"), HasSubstr(hashOfPassword("x")));
   EXPECT_THAT(byAnn("ACL LIST\nACL GETUSER bob"), Not(HasSubstr(hashOfPassword("x"))));
 }
@@ -129,11 +78,11 @@ TEST_F(NamedUsers, AReadIndexServesNoCommandThatArrivesLater) {
 }
 
 TEST_F(NamedUsers, NeedAQuorumExceptAtTheSentinelPort) {
-  begin(ann, "PING\nSELECT 1\nSET a 1");
+  begin(ann, "ACL WHOAMI\nSELECT 1\nSET a 1");
   ann.fail(false, "Why.", out);
   ASSERT_TRUE(ann.processInput(out));
   ann.fail(false, "Why.", out);
-  EXPECT_EQ(std::exchange(out, {}), "-CLUSTERDOWN Why.\r\n-CLUSTERDOWN Why.\r\n");
+  EXPECT_EQ(std::exchange(out, {}), "-CLUSTERDOWN Why.\r\n");
   EXPECT_TRUE(ann.isClosed());
   admin.subscriber.isAtSentinelPort = true;
   begin(admin, "AUTH ann secret\nPING");
@@ -143,8 +92,30 @@ TEST_F(NamedUsers, NeedAQuorumExceptAtTheSentinelPort) {
 TEST_F(NamedUsers, NothingRunsAsTheFormerUserAfterALoginWithoutAQuorum) {
   begin(admin, "AUTH ann secret\nSET b 1");
   admin.fail(false, "Why.", out);
-  EXPECT_EQ(out, "-CLUSTERDOWN Why.\r\n");
+  EXPECT_EQ(out, "");
   EXPECT_TRUE(admin.isClosed());
+}
+
+TEST_F(NamedUsers, ACommandThatSetsUpAConnectionGetsNoClusterDown) {
+  for (const char* line : {"HELLO 3 AUTH ann secret", "PING", "INFO", "ROLE", "SELECT 1",
+                           "CLIENT SETNAME a", "CLIENT SETINFO lib-name a", "SUBSCRIBE a",
+                           "PSUBSCRIBE a*", "SSUBSCRIBE a", "SENTINEL MASTERS", "COMMAND"}) {
+    RespSession session(server.service, 103, "h:3");
+    server.talk(session, "AUTH ann secret\n");
+    begin(session, line);
+    ASSERT_TRUE(session.isWaiting()) << line;
+    session.fail(false, "Why.", out);
+    EXPECT_TRUE(session.isClosed() && out.empty()) << line;
+  }
+}
+
+TEST_F(NamedUsers, AddClassesOfEventsAndRemoveNone) {
+  byAdmin("CONFIG SET notify-keyspace-events Ex");
+  EXPECT_EQ(byAnn("CONFIG SET notify-keyspace-events Kl"), ok);
+  EXPECT_THAT(byAnn("CONFIG GET notify*"), EndsWith("\nlxKE\r\n"));
+  EXPECT_THAT(byAnn("CONFIG SET notify-keyspace-events K redelivery yes"), StartsWith("-NOPERM"));
+  server.version = 5;
+  EXPECT_THAT(byAnn("CONFIG SET notify-keyspace-events K"), StartsWith("-NOPERM"));
 }
 
 TEST_F(NamedUsers, NoPartOfARefusedTransactionRuns) {

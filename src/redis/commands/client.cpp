@@ -51,33 +51,8 @@ std::string listedName(const ClientInfo& client) {
   return client.isAuthenticated ? client.name : "";
 }
 
-// The fields of Redis 7.2, in its order. Those for what does not exist here are 0.
-std::string clientListLine(RespSession& session) {
-  using std::to_string;
-  const ClientInfo& client = session.client;
-  const ConnectionInfo connection = session.server().describe(client.id);
-  const std::optional<Transaction>& multi = session.transaction;
-  return "id=" + to_string(client.id) + " addr=" + client.address +
-         " laddr=" + connection.localAddress + " fd=" + to_string(connection.descriptor) +
-         " name=" + listedName(client) + " age=" + to_string(connection.ageSeconds) +
-         " idle=" + to_string(connection.idleSeconds) + " flags=" + flagsOf(session) +
-         " db=" + to_string(client.database) +
-         " sub=" + to_string(session.subscriber.names(pubsub::Kind::Channel).size()) +
-         " psub=" + to_string(session.subscriber.names(pubsub::Kind::Pattern).size()) +
-         " ssub=" + to_string(session.subscriber.names(pubsub::Kind::ShardChannel).size()) +
-         " multi=" + (multi ? to_string(multi->queued.size()) : "-1") +
-         " qbuf=" + to_string(session.unansweredBytes()) +
-         " qbuf-free=0 argv-mem=0 multi-mem=" + to_string(multi ? multi->bytes : 0) +
-         " rbs=0 rbp=0 obl=0 oll=0 omem=" + to_string(connection.unsentBytes) +
-         " tot-mem=" + to_string(connection.bufferBytes) +
-         " events=" + (connection.unsentBytes != 0 ? "rw" : "r") +
-         " cmd=" + std::string(client.lastCommand) + " user=" + std::string(session.userName()) +
-         " redir=-1 resp=" + (client.protocol == Protocol::Resp3 ? "3" : "2") +
-         " lib-name=" + client.library + " lib-ver=" + client.libraryVersion + "\n";
-}
-
 void clientInfo(RespSession& session, Args, Reply& reply) {
-  reply.verbatim("txt", clientListLine(session));
+  reply.verbatim("txt", describeClient(session));
 }
 
 // `filter` is in lower case, and checkFilter() has accepted it.
@@ -139,7 +114,7 @@ void clientList(RespSession& session, Args args, Reply& reply) {
   std::string lines;
   for (const auto& [id, other] : session.server().sessions) {
     if (other->isClosed() || !isListed(id, other->subscriber.count() != 0)) continue;
-    lines += clientListLine(*other);
+    lines += describeClient(*other);
   }
   for (const auto& [id, line] : session.server().census.clientLines()) {
     if (isListed(id, line.contains(" flags=P"))) lines += line;
@@ -196,7 +171,10 @@ void clientKill(RespSession& session, Args args, Reply& reply) {
     if (refusesForeignClient(session, filter, value, reply)) return;
   }
   const bool skipsCaller = equalsIgnoreCase(filters.extract("skipme").mapped(), "yes");
-  reply.integer(closeSessions(session, filters, skipsCaller));
+  const bool isLogout = filters.size() == 1 && filters.contains("user");
+  const std::int64_t before =
+      isLogout ? std::exchange(session.killedClients[std::string(filters["user"])], 0) : 0;
+  reply.integer(before + closeSessions(session, filters, skipsCaller));
 }
 
 void clientUnblock(RespSession& session, Args args, Reply& reply) {
@@ -223,70 +201,140 @@ void acceptOnOrOff(RespSession&, Args args, Reply& reply) {
 }
 
 constexpr auto clientRows = std::to_array<CommandSpec>({
-    {.name = "client", .arity = -2, .summary = "Inspects and manages client connections."},
+    {.name = "client",
+     .arity = -2,
+     .needs = {.categories = "slow", .ofHelp = "slow connection"},
+     .summary = "Inspects and manages client connections."},
     {.name = "client|id",
      .arity = 2,
      .flags = CommandSpec::NoScript,
+     .needs = {"slow connection"},
+     .traits = trait::setsUp | trait::atSentinelPort,
      .handler = clientId,
      .summary = "Returns this connection's ID."},
     {.name = "client|getname",
      .arity = 2,
      .flags = CommandSpec::NoScript | CommandSpec::Report,
+     .needs = {"slow connection"},
+     .traits = trait::atSentinelPort | trait::forGuests,
      .handler = getName,
      .summary = "Tells this connection's name."},
     {.name = "client|setname",
      .arity = 3,
      .flags = CommandSpec::NoScript,
+     .needs = {"slow connection"},
+     .traits = trait::setsUp | trait::atSentinelPort | trait::forGuests,
      .handler = setName,
      .summary = "Names this connection."},
     {.name = "client|setinfo",
      .arity = 4,
      .flags = CommandSpec::NoScript,
+     .needs = {"slow connection"},
+     .traits = trait::setsUp | trait::atSentinelPort | trait::forGuests,
      .handler = setInfo,
      .summary = "Notes the client's LIB-NAME or LIB-VER."},
     {.name = "client|info",
      .arity = 2,
      .flags = CommandSpec::NoScript | CommandSpec::Report,
+     .needs = {"slow connection"},
+     .traits = trait::atSentinelPort,
      .handler = clientInfo,
      .summary = "Describes this connection."},
     {.name = "client|list",
      .arity = -2,
      .flags = CommandSpec::NoScript | CommandSpec::Report,
+     .needs = {"admin slow dangerous connection"},
      .handler = clientList,
      .summary = "Describes this member's connections, and the named ones of the others."},
     {.name = "client|kill",
      .arity = -3,
      .flags = CommandSpec::NoScript,
+     .needs = {"admin slow dangerous connection"},
+     .kind = CommandKind::KillClients,
      .handler = clientKill,
      .summary = "Closes connections by ID, ADDR or TYPE."},
     {.name = "client|unblock",
      .arity = -3,
      .flags = CommandSpec::NoScript,
+     .needs = {"admin slow dangerous connection"},
      .handler = clientUnblock,
      .summary = "Ends a connection's blocking command, with TIMEOUT or ERROR.",
      .since = 2},
     {.name = "client|no-evict",
      .arity = 3,
      .flags = CommandSpec::NoScript,
+     .needs = {"admin slow dangerous connection"},
+     .traits = trait::setsUp,
      .handler = acceptOnOrOff,
      .summary = "Has no effect; accepted for compatibility."},
     {.name = "client|no-touch",
      .arity = 3,
      .flags = CommandSpec::NoScript,
+     .needs = {"slow connection"},
+     .traits = trait::setsUp,
      .handler = acceptOnOrOff,
      .summary = "Has no effect; accepted for compatibility."},
 });
 
 }  // namespace
 
+// The fields of Redis 7.2, in its order. Those for what does not exist here are 0.
+std::string describeClient(RespSession& session) {
+  using std::to_string;
+  const ClientInfo& client = session.client;
+  const ConnectionInfo connection = session.server().describe(client.id);
+  const std::optional<Transaction>& multi = session.transaction;
+  return "id=" + to_string(client.id) + " addr=" + client.address +
+         " laddr=" + connection.localAddress + " fd=" + to_string(connection.descriptor) +
+         " name=" + listedName(client) + " age=" + to_string(connection.ageSeconds) +
+         " idle=" + to_string(connection.idleSeconds) + " flags=" + flagsOf(session) +
+         " db=" + to_string(client.database) +
+         " sub=" + to_string(session.subscriber.names(pubsub::Kind::Channel).size()) +
+         " psub=" + to_string(session.subscriber.names(pubsub::Kind::Pattern).size()) +
+         " ssub=" + to_string(session.subscriber.names(pubsub::Kind::ShardChannel).size()) +
+         " multi=" + (multi ? to_string(multi->queued.size()) : "-1") +
+         " qbuf=" + to_string(session.unansweredBytes()) +
+         " qbuf-free=0 argv-mem=0 multi-mem=" + to_string(multi ? multi->bytes : 0) +
+         " rbs=0 rbp=0 obl=0 oll=0 omem=" + to_string(connection.unsentBytes) +
+         " tot-mem=" + to_string(connection.bufferBytes) +
+         " events=" + (connection.unsentBytes != 0 ? "rw" : "r") +
+         " cmd=" + std::string(client.lastCommand) + " user=" + std::string(session.userName()) +
+         " redir=-1 resp=" + (client.protocol == Protocol::Resp3 ? "3" : "2") +
+         " lib-name=" + client.library + " lib-ver=" + client.libraryVersion + "\n";
+}
+
 void setClientName(RespSession& session, std::string_view name) {
   session.client.name = name;
   name.empty() ? session.server().census.setClient(session.client.id, {}) : reportClient(session);
 }
 
+std::optional<std::string_view> beginLogout(RespSession& session, Args args) {
+  if (args.size() % 2 != 0) return std::nullopt;
+  std::optional<std::string_view> user;
+  for (Args pair = args.subspan(2); !pair.empty(); pair = pair.subspan(2)) {
+    if (equalsIgnoreCase(pair[0], "user")) {
+      user = pair[1];
+    } else if (!equalsIgnoreCase(pair[0], "skipme") || !checkFilter("skipme", pair[1]).empty()) {
+      return std::nullopt;
+    }
+  }
+  if (!user || user->size() > maxUserNameBytes) return std::nullopt;
+  std::int64_t& count = session.killedClients[std::string(*user)];
+  if (session.transaction) {
+    count = std::ranges::count_if(session.server().sessions, [&](const auto& each) {
+      const RespSession& other = *each.second;
+      return &other != &session && !other.isClosed() && other.client.isAuthenticated &&
+             other.userName() == user;
+    });
+  } else {
+    count += closeSessions(session, {{"user", *user}}, true);
+  }
+  return user;
+}
+
 void reportClient(RespSession& session) {
   if (listedName(session.client).empty()) return;
-  session.server().census.setClient(session.client.id, clientListLine(session));
+  session.server().census.setClient(session.client.id, describeClient(session));
 }
 
 std::span<const CommandSpec> clientCommands() { return clientRows; }

@@ -17,6 +17,11 @@ constexpr int hashSlotCount = 16384;
 constexpr std::string_view noTopology =
     "CLUSTERDOWN This member cannot serve now: ask another one. RAFT STATUS shows the reason.";
 
+// See trait::setsUp.
+void refuseTopology(RespSession& session, Reply& reply) {
+  session.transaction || session.isWaiting() ? reply.error(noTopology) : session.close();
+}
+
 // The variant XMODEM, as the specification of Redis Cluster demands.
 std::uint16_t crc16Of(std::string_view bytes) {
   std::uint32_t crc = 0;
@@ -42,7 +47,7 @@ void clusterKeySlot(RespSession&, Args args, Reply& reply) {
 // Clients connect to each node of this reply, so it leaves out those that are down.
 void clusterSlots(RespSession& session, Args, Reply& reply) {
   ClusterView view = session.server().cluster();
-  if (view.isDown()) return reply.error(noTopology);
+  if (view.isDown()) return refuseTopology(session, reply);
   std::erase_if(view.nodes, [](const ClusterNode& node) { return node.isDown; });
   reply.array(1);
   reply.array(2 + view.nodes.size());
@@ -76,7 +81,7 @@ void writeShardNode(const ClusterNode& node, bool isPrimary, Reply& reply) {
 
 void clusterShards(RespSession& session, Args, Reply& reply) {
   const ClusterView view = session.server().cluster();
-  if (view.isDown()) return reply.error(noTopology);
+  if (view.isDown()) return refuseTopology(session, reply);
   reply.array(1);
   reply.map(2);
   reply.bulk("slots");
@@ -103,7 +108,7 @@ std::string clusterNodeLine(const ClusterView& view, const ClusterNode& node) {
 
 void clusterNodes(RespSession& session, Args, Reply& reply) {
   const ClusterView view = session.server().cluster();
-  if (view.isDown()) return reply.error(noTopology);
+  if (view.isDown()) return refuseTopology(session, reply);
   std::string lines;
   for (const ClusterNode& node : view.nodes) lines += clusterNodeLine(view, node);
   reply.verbatim("txt", lines);
@@ -134,45 +139,83 @@ void clusterMyId(RespSession& session, Args, Reply& reply) {
 
 void acceptReadMode(RespSession&, Args, Reply& reply) { reply.status("OK"); }
 
-constexpr CommandSpec clusterRow(std::string_view name, int arity, int flags,
-                                 CommandSpec::SessionHandler handler, std::string_view summary) {
-  return {.name = name,
-          .arity = arity,
-          .flags = flags,
-          .handler = handler,
-          .summary = summary,
-          .since = 5};
-}
-
 constexpr auto clusterRows = std::to_array<CommandSpec>({
     {.name = "cluster",
      .arity = -2,
+     .needs = {"slow"},
+     .traits = trait::needsClusterMode,
      .summary = "Lets cluster clients discover the leader (--cluster-enabled).",
      .since = 5},
-    clusterRow("cluster|slots", 2, CommandSpec::Report, clusterSlots,
-               "Lists the members that serve, with the leader first."),
-    clusterRow("cluster|shards", 2, CommandSpec::Report, clusterShards,
-               "Describes the only shard and its members."),
-    clusterRow("cluster|nodes", 2, CommandSpec::Report, clusterNodes,
-               "Describes each member in one line."),
-    clusterRow("cluster|info", 2, CommandSpec::Report, clusterInfo,
-               "Reports whether this member can serve."),
-    clusterRow("cluster|myid", 2, 0, clusterMyId, "Returns this member's node ID."),
-    clusterRow("cluster|keyslot", 3, 0, clusterKeySlot, "Returns a key's hash slot."),
-    clusterRow("readonly", 1, CommandSpec::Fast, acceptReadMode,
-               "Has no effect: every member serves linearizable reads."),
-    clusterRow("readwrite", 1, CommandSpec::Fast, acceptReadMode,
-               "Has no effect: every member accepts writes."),
+    {.name = "cluster|slots",
+     .arity = 2,
+     .flags = CommandSpec::Report,
+     .needs = {"slow"},
+     .traits = trait::setsUp,
+     .handler = clusterSlots,
+     .summary = "Lists the members that serve, with the leader first.",
+     .since = 5},
+    {.name = "cluster|shards",
+     .arity = 2,
+     .flags = CommandSpec::Report,
+     .needs = {"slow"},
+     .traits = trait::setsUp,
+     .handler = clusterShards,
+     .summary = "Describes the only shard and its members.",
+     .since = 5},
+    {.name = "cluster|nodes",
+     .arity = 2,
+     .flags = CommandSpec::Report,
+     .needs = {"slow"},
+     .traits = trait::setsUp,
+     .handler = clusterNodes,
+     .summary = "Describes each member in one line.",
+     .since = 5},
+    {.name = "cluster|info",
+     .arity = 2,
+     .flags = CommandSpec::Report,
+     .needs = {"slow"},
+     .traits = trait::setsUp,
+     .handler = clusterInfo,
+     .summary = "Reports whether this member can serve.",
+     .since = 5},
+    {.name = "cluster|myid",
+     .arity = 2,
+     .needs = {"slow"},
+     .handler = clusterMyId,
+     .summary = "Returns this member's node ID.",
+     .since = 5},
+    {.name = "cluster|keyslot",
+     .arity = 3,
+     .needs = {"slow"},
+     .handler = clusterKeySlot,
+     .summary = "Returns a key's hash slot.",
+     .since = 5},
+    {.name = "readonly",
+     .arity = 1,
+     .flags = CommandSpec::Fast,
+     .needs = {"fast connection"},
+     .traits = trait::setsUp | trait::needsClusterMode,
+     .handler = acceptReadMode,
+     .summary = "Has no effect: every member serves linearizable reads.",
+     .since = 5},
+    {.name = "readwrite",
+     .arity = 1,
+     .flags = CommandSpec::Fast,
+     .needs = {"fast connection"},
+     .traits = trait::setsUp | trait::needsClusterMode,
+     .handler = acceptReadMode,
+     .summary = "Has no effect: every member accepts writes.",
+     .since = 5},
 });
 
 }  // namespace
 
 ResolvedCommand resolveAt(const ServerContext& server, Args args) {
-  const auto is = [&](std::string_view name) { return equalsIgnoreCase(args[0], name); };
-  if (!server.cluster && (is("cluster") || is("readonly") || is("readwrite"))) {
-    return std::unexpected(Rejection{RejectionCode::UnknownCommand});
-  }
-  return resolve(args, latestVersion);
+  ResolvedCommand command = resolve(args, latestVersion);
+  if (server.cluster || (command && (*command)->keys.first != 0)) return command;  // saves a lookup
+  const CommandSpec* named = findCommand(args[0], latestVersion);
+  if (named == nullptr || !named->hasTrait(trait::needsClusterMode)) return command;
+  return std::unexpected(Rejection{RejectionCode::UnknownCommand});
 }
 
 std::span<const CommandSpec> clusterCommands() { return clusterRows; }

@@ -49,7 +49,9 @@ TEST_F(ClusterMode, AMemberWithoutAPrimarySendsClientsElsewhere) {
     view.nodes.resize(known);
     EXPECT_THAT(say("CLUSTER INFO"), HasSubstr("cluster_state:fail"));
     for (const char* line : {"CLUSTER SLOTS", "CLUSTER SHARDS", "CLUSTER NODES"}) {
-      EXPECT_THAT(say(line), StartsWith("-CLUSTERDOWN")) << line;
+      RespSession other(member.service, 2, "b");
+      EXPECT_EQ(member.talk(other, std::string(line) + "\r\n"), "");
+      EXPECT_TRUE(other.isClosed()) << line;
     }
   }
   EXPECT_THAT(say("CLUSTER MYID"), StartsWith("-CLUSTERDOWN"));

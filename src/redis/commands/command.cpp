@@ -12,10 +12,6 @@ namespace raft::redis {
 
 namespace {
 
-bool isContainer(const CommandSpec& command) {
-  return std::holds_alternative<std::monostate>(command.handler) || command.name == "command";
-}
-
 constexpr std::size_t nameBuckets = 1024;
 
 // Requires a name that is not empty. It ignores the case.
@@ -66,7 +62,8 @@ void help(const StatelessCall& call) {
   }
 }
 
-constexpr CommandSpec helpSpec = {.name = "help", .arity = 2, .handler = help};
+constexpr CommandSpec helpSpec = {
+    .name = "help", .arity = 2, .traits = trait::atSentinelPort, .handler = help};
 
 // Without its keys, a pop gives the reply or the error that it gives in an empty store.
 void popAsRead(const CommandSpec& command, const ReadCall& call) {
@@ -194,7 +191,7 @@ ResolvedCommand resolve(Args args, MachineVersion version) {
   };
   const CommandSpec* command = args[0].contains('|') ? nullptr : findCommand(args[0], version);
   if (command == nullptr) return reject(RejectionCode::UnknownCommand);
-  if (isContainer(*command) && args.size() > 1) {
+  if (command->isContainer() && args.size() > 1) {
     if (equalsIgnoreCase(args[1], "help")) {
       if (args.size() > 2) return reject(RejectionCode::WrongHelpArity, command->name);
       return &helpSpec;
@@ -211,6 +208,11 @@ ResolvedCommand resolve(Args args, MachineVersion version) {
     return reject(RejectionCode::WrongArity, command->name);
   }
   return command;
+}
+
+CommandKind kindOf(Args args) {
+  const ResolvedCommand command = resolve(args, latestVersion);
+  return command ? (*command)->kind : CommandKind::Plain;
 }
 
 bool isOverMemoryLimit(const Dataset& data, const RequestState& request, bool mayOverdraw) {

@@ -12,6 +12,7 @@
 
 #include "raft/random.h"
 #include "redis/commands/rejection.h"
+#include "redis/commands/traits.h"
 #include "redis/keyspace/dataset.h"
 #include "redis/limits.h"
 #include "redis/observer.h"
@@ -50,7 +51,7 @@ struct RequestState {
   bool mayOverdraw = false;
   bool isDiskFull = false;  // RequestHeader::isDiskFull
   bool isTransaction = false;
-  std::string_view unsupported = {};  // for PassedLimit::Unsupported
+  std::string unsupported = {};  // for PassedLimit::Unsupported
   // Hashes of the scripts that have run, as far as a member can keep them compiled, and their size.
   std::vector<std::uint64_t> distinctScripts = {};
   std::uint64_t distinctScriptBytes = 0;
@@ -61,16 +62,17 @@ struct RequestState {
   // back. Pinned keys, which a volatile policy spares, hold back only those in listed databases.
   std::uint64_t evictableBytes = 0;
   std::uint64_t pinnedBytes = 0;
-  // A named user cannot change users, so `user` lasts for the request.
+  // A named user cannot change rules, so those of `user` last for the request.
   bool hasNamedUser = false;
   const acl::User* user = nullptr;  // null for `default`, and for one that is deleted or off
   AuditTrail audit = {};
+  std::vector<acl::DeniedAttempt> deniedCalls = {};  // the first ones of its scripts
 
   // Call it with the error for a limit. A script or a transaction then ends, and is undone.
   void notePassed(PassedLimit limit) {
     if (undoesAtLimits(version) && passedLimit == PassedLimit::None) passedLimit = limit;
   }
-  // As notePassed(), for a call that Redis would have allowed a script. `name` is a literal.
+  // As notePassed(), for a call that Redis would have allowed a script.
   void noteUnsupported(std::string_view name) {
     if (!undoesUnsupported(version)) return;
     unsupported = name;
@@ -196,6 +198,12 @@ struct CommandSpec {
   int arity = 0;               // the number of words; -N: N or more
   int flags = 0;
   KeyRange keys = {};
+  Needs needs = {};
+  Operands operands = Operands::Plain;
+  int traits = 0;
+  CommandKind kind = CommandKind::Plain;
+  // Rejects a call for a reason that only its member knows, or one whose words no log may get.
+  std::optional<Rejection> (*check)(const RespSession&, Args) = nullptr;
   // A container of subcommands, such as SCRIPT, may have no handler.
   std::variant<std::monostate, StatelessHandler, ReadHandler, WriteHandler, SessionHandler,
                AdminHandler>
@@ -210,6 +218,12 @@ struct CommandSpec {
   std::uint64_t (*visitedBytes)(Args, const Keyspace&) = nullptr;
 
   bool has(Flag flag) const { return (flags & flag) != 0; }
+  bool hasTrait(int trait) const { return (traits & trait) != 0; }
+  bool is(CommandKind other) const { return kind == other; }
+  bool runsScript() const { return is(CommandKind::ScriptByText) || is(CommandKind::ScriptBySha); }
+  bool isContainer() const {
+    return std::holds_alternative<std::monostate>(handler) || hasTrait(trait::hasSubcommands);
+  }
 };
 
 struct CommandGroup {
@@ -232,6 +246,9 @@ using ResolvedCommand = std::expected<const CommandSpec*, Rejection>;
 // Finds the command or subcommand that these words call, and checks its arity. The result has a
 // handler. Requires that `args` is not empty.
 ResolvedCommand resolve(Args args, MachineVersion version);
+
+// The kind of the command that these words call in the latest version. Invalid ones are Plain.
+CommandKind kindOf(Args args);
 
 // Runs a resolved command that has a stateless, read or write handler. It rejects a DenyOom command
 // while isOverMemoryLimit().

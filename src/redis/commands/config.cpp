@@ -193,6 +193,8 @@ void configSet(const WriteCall& call) {
         "eviction needs a list of the databases that may lose keys, such as: CONFIG SET "
         "maxmemory-databases 1 maxmemory-policy allkeys-lru")));
   }
+  // Other teams may rely on the classes so far.
+  if (call.request.hasNamedUser) settings.keyspaceEvents |= call.data.settings.keyspaceEvents;
   call.data.settings = settings;
   call.data.updateEventSources();
   std::string action = "CONFIG SET";
@@ -203,16 +205,38 @@ void configSet(const WriteCall& call) {
   call.reply.ok();
 }
 
+// The value for an unknown name may be a password.
+std::optional<Rejection> checkConfigSet(const RespSession& session, Args args) {
+  ServerContext& server = session.server();
+  for (Args pair = args.subspan(2); pair.size() >= 2; pair = pair.subspan(2)) {
+    const ClusterParameter* parameter = findParameter(pair[0], latestVersion);
+    if (parameter == nullptr) return unknownParameter(pair[0], latestVersion);
+    const std::string_view name = parameter->name;
+    if (parameter->needsAdmin && !session.hasRightsOfAdmin())
+      return Rejection{RejectionCode::NeedsAdmin, name};
+    if (auto rejection = server.checkInForce(parameter->since, name)) return rejection;
+    const auto limit = name == "maxmemory" ? parseMemoryLimit(pair[1]) : std::nullopt;
+    const std::string problem = limit ? server.whyTooMuchMemory(*limit) : "";
+    if (!problem.empty()) return invalidParameter(name, problem);
+  }
+  return std::nullopt;
+}
+
 constexpr auto configRows = std::to_array<CommandSpec>({
-    {.name = "config", .arity = -2, .summary = "Reads and changes settings."},
+    {.name = "config", .arity = -2, .needs = {"slow"}, .summary = "Reads and changes settings."},
     {.name = "config|get",
      .arity = -3,
      .flags = CommandSpec::NoScript | CommandSpec::Report,
+     .needs = {"admin slow dangerous"},
+     .traits = trait::setsUp,
      .handler = configGet,
      .summary = "Returns the settings that match the patterns."},
     {.name = "config|set",
      .arity = -4,
      .flags = CommandSpec::NoScript | CommandSpec::Audited,
+     .needs = {"admin slow dangerous"},
+     .kind = CommandKind::SetConfig,
+     .check = checkConfigSet,
      .handler = configSet,
      .summary = "Changes settings of the whole cluster.",
      .since = 2},
@@ -221,19 +245,5 @@ constexpr auto configRows = std::to_array<CommandSpec>({
 }  // namespace
 
 std::span<const CommandSpec> configCommands() { return configRows; }
-
-std::optional<Rejection> checkConfigSet(Args args, ServerContext& server, bool isAdmin) {
-  for (Args pair = args.subspan(2); pair.size() >= 2; pair = pair.subspan(2)) {
-    const ClusterParameter* parameter = findParameter(pair[0], latestVersion);
-    if (parameter == nullptr) return unknownParameter(pair[0], latestVersion);
-    const std::string_view name = parameter->name;
-    if (parameter->needsAdmin && !isAdmin) return Rejection{RejectionCode::NeedsAdmin, name};
-    if (auto rejection = server.checkInForce(parameter->since, name)) return rejection;
-    const auto limit = name == "maxmemory" ? parseMemoryLimit(pair[1]) : std::nullopt;
-    const std::string problem = limit ? server.whyTooMuchMemory(*limit) : "";
-    if (!problem.empty()) return invalidParameter(name, problem);
-  }
-  return std::nullopt;
-}
 
 }  // namespace raft::redis

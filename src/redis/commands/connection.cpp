@@ -42,9 +42,7 @@ void reset(RespSession& session, Args, Reply& reply) {
   setClientName(session, {});
   session.client.database = 0;
   session.client.protocol = Protocol::Resp2;
-  session.client.isAuthenticated = session.server().password.empty();
-  session.client.isAdmin = false;
-  session.setUser(nullptr);
+  session.resetLogin();
   reply.status("RESET");
 }
 
@@ -58,12 +56,8 @@ bool passwordMatches(std::string_view guess, std::string_view password) {
   return difference == 0;
 }
 
-bool isAdminPassword(const ServerContext& server, std::string_view guess) {
-  return std::ranges::any_of(server.adminPasswords,
-                             [&](const std::string& one) { return passwordMatches(guess, one); });
-}
-
-std::string_view refuseLogin(RespSession& session) {
+std::string_view refuseLogin(RespSession& session, std::string_view name) {
+  session.logDenial({"auth", "toplevel", "AUTH"}, name);
   session.server().statistics.addDenied(Denied::Auth);
   return wrongPassword;
 }
@@ -82,25 +76,27 @@ std::string_view acceptLogin(RespSession& session, acl::UserPointer user, bool i
 std::string_view authenticate(RespSession& session, std::string_view name, std::string_view guess) {
   const ServerContext& server = session.server();
   if (name == acl::defaultUserName) {
-    const bool isAdmin = isAdminPassword(server, guess);
+    const bool isAdmin = server.isAdminPassword(guess);
+    if (!isAdmin && server.defaultUser().isOff) return refuseLogin(session, name);
     const bool isRight = isAdmin || server.password.empty() ||
                          passwordMatches(guess, server.password) ||
                          passwordMatches(guess, server.secondPassword);
-    return isRight ? acceptLogin(session, nullptr, isAdmin) : refuseLogin(session);
+    return isRight ? acceptLogin(session, nullptr, isAdmin) : refuseLogin(session, name);
   }
   const Dataset* data = server.data();
   if (data == nullptr) return loadingError;
   const std::string hash = acl::hashOfPassword(guess);  // an unknown name takes that time, too
   const acl::UserPointer& user = data->users.find(name);
   const bool isRight = user && acl::acceptsHash(user->rules, hash);
-  return isRight ? acceptLogin(session, user, false) : refuseLogin(session);
+  return isRight ? acceptLogin(session, user, false) : refuseLogin(session, name);
 }
 
 void auth(RespSession& session, Args args, Reply& reply) {
   if (args.size() > 3) return reply.error(syntaxError);
   const ServerContext& server = session.server();
-  if (args.size() == 2 && server.password.empty() && !isAdminPassword(server, args[1])) {
-    if (!server.adminPasswords.empty()) return reply.error(refuseLogin(session));
+  if (args.size() == 2 && server.password.empty() && !server.isAdminPassword(args[1])) {
+    if (!server.adminPasswords.empty())
+      return reply.error(refuseLogin(session, acl::defaultUserName));
     return reply.error(
         "ERR AUTH <password> called without any password configured for the default user. Are you "
         "sure your configuration is correct?");
@@ -174,41 +170,65 @@ constexpr auto connectionRows = std::to_array<CommandSpec>({
     {.name = "ping",
      .arity = -1,
      .flags = CommandSpec::Fast,
+     .needs = {"fast connection"},
+     .traits = trait::whileSubscribed | trait::setsUp | trait::atSentinelPort | trait::forGuests,
+     .kind = CommandKind::Ping,
      .handler = ping,
      .summary = "Returns PONG or its argument, even without a leader."},
     {.name = "echo",
      .arity = 2,
      .flags = CommandSpec::Fast,
+     .needs = {"fast connection"},
+     .traits = trait::setsUp,
      .handler = echo,
      .summary = "Answers with its argument."},
     {.name = "select",
      .arity = 2,
      .flags = CommandSpec::Fast,
+     .needs = {"fast connection"},
+     .operands = Operands::Databases,
+     .traits = trait::setsUp,
+     .kind = CommandKind::Select,
      .handler = selectDatabase,
      .summary = "Chooses the database of this connection, from 0 to 15."},
     {.name = "quit",
      .arity = -1,
      .flags = CommandSpec::NoScript | CommandSpec::Fast | CommandSpec::NoAuth,
+     .needs = {"fast connection"},
+     .traits = trait::neverQueued | trait::whileSubscribed | trait::atSentinelPort,
      .handler = quit,
      .summary = "Closes this connection."},
     {.name = "reset",
      .arity = 1,
      .flags = CommandSpec::NoScript | CommandSpec::Fast | CommandSpec::NoAuth,
+     .needs = {"fast connection"},
+     .traits = trait::neverQueued | trait::whileSubscribed | trait::atSentinelPort,
      .handler = reset,
      .summary = "Resets this connection's state."},
     {.name = "auth",
      .arity = -2,
      .flags = CommandSpec::NoScript | CommandSpec::Fast | CommandSpec::NoAuth,
+     .needs = {"fast connection"},
+     .traits = trait::setsUp | trait::atSentinelPort,
+     .kind = CommandKind::Auth,
      .handler = auth,
      .summary = "Authenticates this connection."},
     {.name = "hello",
      .arity = -1,
      .flags = CommandSpec::NoScript | CommandSpec::Fast | CommandSpec::NoAuth,
+     .needs = {"fast connection"},
+     .traits = trait::setsUp | trait::atSentinelPort,
+     .kind = CommandKind::Hello,
      .handler = hello,
      .summary = "Chooses RESP2 or RESP3, and optionally authenticates."},
 });
 
 }  // namespace
+
+bool ServerContext::isAdminPassword(std::string_view guess) const {
+  return std::ranges::any_of(adminPasswords,
+                             [&](const std::string& one) { return passwordMatches(guess, one); });
+}
 
 std::span<const CommandSpec> connectionCommands() { return connectionRows; }
 

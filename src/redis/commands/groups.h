@@ -44,13 +44,7 @@ std::span<const CommandSpec> aclCommands();
 std::span<const CommandSpec> introspectionCommands();
 std::span<const CommandSpec> slowlogCommands();
 
-struct ServerContext;
-// Rejects a CONFIG SET for the reasons that only a member knows. It also rejects an unknown name,
-// whose value may be a password, which no log may get.
-std::optional<Rejection> checkConfigSet(Args args, ServerContext& server, bool isAdmin);
-// Rejects an ACL SETUSER with an invalid word, which may be a password, too.
-std::optional<Rejection> checkSetUser(Args args);
-// Appends one that has passed that check to a request, with hashes in place of its passwords.
+// Appends an ACL SETUSER that has passed its row's check, with hashes in place of its passwords.
 void appendSetUser(std::string& request, Args args);
 
 }  // namespace raft::redis

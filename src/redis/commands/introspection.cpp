@@ -131,13 +131,14 @@ void commandList(RespSession& session, Args args, Reply& reply) {
 }
 
 // Returns nothing if the words do not say where the keys are.
-std::optional<std::vector<std::string_view>> keysAmong(Args words, const KeyRange& range) {
-  if (equalsIgnoreCase(words[0], "xread") || equalsIgnoreCase(words[0], "xreadgroup")) {
+std::optional<std::vector<std::string_view>> keysAmong(Args words, const CommandSpec& command) {
+  if (command.operands == Operands::StreamRead) {
     const Args keys = streams::keysOfRead(words);
     if (keys.empty()) return std::nullopt;
     return std::vector(keys.begin(), keys.end());
   }
   std::vector<std::string_view> keys;
+  const KeyRange& range = command.keys;
   const std::int64_t last = range.last < 0 ? std::ssize(words) + range.last : range.last;
   for (std::int64_t index = range.first; index > 0 && index <= last; index += range.step) {
     keys.push_back(words[index]);
@@ -160,7 +161,7 @@ void commandGetKeys(RespSession& session, Args args, Reply& reply) {
   if ((*row)->keys.first == 0 && !(*row)->has(CommandSpec::MovableKeys)) {
     return reply.error("ERR The command has no key arguments");
   }
-  const auto keys = keysAmong(words, (*row)->keys);
+  const auto keys = keysAmong(words, **row);
   if (!keys) return reply.error("ERR Invalid arguments specified for command");
   reply.array(keys->size());
   for (const std::string_view key : *keys) reply.bulk(key);
@@ -170,29 +171,38 @@ constexpr auto introspectionRows = std::to_array<CommandSpec>({
     {.name = "command",
      .arity = -1,
      .flags = CommandSpec::Report,
+     .needs = {.categories = "slow connection", .ofHelp = "slow connection"},
+     .traits = trait::setsUp | trait::inScriptsAtRedis | trait::hasSubcommands,
      .handler = commandInfo,
      .summary = "Describes all commands."},
     {.name = "command|info",
      .arity = -2,
      .flags = CommandSpec::Report,
+     .needs = {"slow connection"},
+     .traits = trait::setsUp,
      .handler = commandInfo,
      .summary = "Tells commands' arity, flags and keys."},
     {.name = "command|docs",
      .arity = -2,
      .flags = CommandSpec::Report,
+     .needs = {"slow connection"},
+     .traits = trait::setsUp,
      .handler = commandDocs,
      .summary = "Tells what commands do."},
     {.name = "command|count",
      .arity = 2,
+     .needs = {"slow connection"},
      .handler = commandCount,
      .summary = "Counts the commands."},
     {.name = "command|list",
      .arity = -2,
      .flags = CommandSpec::Report,
+     .needs = {"slow connection"},
      .handler = commandList,
      .summary = "Names the commands."},
     {.name = "command|getkeys",
      .arity = -3,
+     .needs = {"slow connection"},
      .handler = commandGetKeys,
      .summary = "Picks the keys out of a command."},
 });

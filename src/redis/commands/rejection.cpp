@@ -53,6 +53,7 @@ std::string messageOf(const Rejection& rejection, Args args) {
     case RefusedSetting:
     case SentinelRule: return rejection.reason;
     case NotInForce:
+      if (rejection.command.empty()) return rejection.reason;
       return "'" + std::string(rejection.command) + "' needs version " +
              std::to_string(rejection.version) + " of the store, which is not in force yet. " +
              rejection.reason;

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "redis/acl/rules.h"
 #include "redis/protocol/words.h"
 
 namespace raft::redis {
@@ -35,6 +36,7 @@ struct Rejection {
   std::uint32_t version = 0;      // for NotInForce: the version that the command needs,
   std::string reason =
       {};  // and a sentence that says why it is not in force; also for the last four
+  acl::Denial denial = {};  // for Denied
 };
 
 // Returns the error reply. The two Unknown codes require the command's `args`, which they quote.

@@ -5,7 +5,6 @@
 #include <array>
 
 #include "redis/commands/groups.h"
-#include "redis/pubsub/sentinel_channels.h"
 
 namespace raft::redis {
 
@@ -110,19 +109,19 @@ void sentinelCheckQuorum(RespSession& session, Args args, Reply& reply) {
               ". `admin status` shows which members are not healthy.");
 }
 
-bool isOfferedAtSentinelPort(const CommandSpec& command) {
-  constexpr auto names = std::to_array<std::string_view>(
-      {"auth", "client|getname", "client|id", "client|info", "client|setinfo", "client|setname",
-       "hello", "help", "info", "ping", "psubscribe", "punsubscribe", "quit", "reset", "role",
-       "subscribe", "unsubscribe"});
-  return command.name.starts_with("sentinel|") || std::ranges::count(names, command.name) != 0;
+std::optional<Rejection> checkFailover(const RespSession& session, Args args) {
+  const SentinelView view = session.server().sentinel();
+  return args[2] == view.name ? std::nullopt : std::optional(noSuchMaster(view));
 }
 
+// Clients find the leader with these, so `-@dangerous` must not take them away.
 constexpr CommandSpec sentinelRow(std::string_view name, int arity,
                                   CommandSpec::SessionHandler handler, std::string_view summary) {
   return {.name = name,
           .arity = arity,
           .flags = CommandSpec::NoScript,
+          .needs = {"slow connection"},
+          .traits = trait::setsUp | trait::atSentinelPort | trait::forGuests,
           .handler = handler,
           .summary = summary,
           .since = 2};
@@ -131,6 +130,7 @@ constexpr CommandSpec sentinelRow(std::string_view name, int arity,
 constexpr auto sentinelRows = std::to_array<CommandSpec>({
     {.name = "sentinel",
      .arity = -2,
+     .needs = {"slow"},
      .summary = "Lets Sentinel clients discover the leader.",
      .since = 2},
     sentinelRow("sentinel|masters", 2, sentinelMasters, "Lists the leader as the only master."),
@@ -144,12 +144,17 @@ constexpr auto sentinelRows = std::to_array<CommandSpec>({
     {.name = "sentinel|ckquorum",
      .arity = 3,
      .flags = CommandSpec::NoScript,
+     .needs = {"slow connection"},
+     .traits = trait::atSentinelPort,
      .handler = sentinelCheckQuorum,
      .summary = "Tells whether enough members answer to elect a leader.",
      .since = 3},
     {.name = "sentinel|failover",
      .arity = 3,
      .flags = CommandSpec::NoScript,
+     .needs = {"admin slow dangerous"},
+     .traits = trait::atSentinelPort | trait::onlyForAdmin,
+     .check = checkFailover,
      .handler = CommandSpec::AdminHandler{},
      .summary = "Hands the leadership to another member.",
      .since = 3},
@@ -157,20 +162,10 @@ constexpr auto sentinelRows = std::to_array<CommandSpec>({
 
 }  // namespace
 
-std::optional<Rejection> checkSentinelRules(const ServerContext& server, bool isAtSentinelPort,
-                                            const CommandSpec& command, Args args) {
-  if (isAtSentinelPort && !isOfferedAtSentinelPort(command)) {
-    return Rejection{.code = RejectionCode::SentinelRule,
-                     .reason = "unknown command '" + std::string(command.name) +
-                               "': this port is only a Sentinel. Use the port of --listen."};
-  }
-  if (command.name == "publish" && pubsub::isSentinelChannel(args[1])) {
-    return Rejection{.code = RejectionCode::SentinelRule,
-                     .reason = std::string(pubsub::sentinelChannelIsReserved)};
-  }
-  if (command.name != "sentinel|failover") return std::nullopt;
-  const SentinelView view = server.sentinel();
-  return args[2] == view.name ? std::nullopt : std::optional(noSuchMaster(view));
+Rejection rejectionAtSentinelPort(const CommandSpec& command) {
+  return {.code = RejectionCode::SentinelRule,
+          .reason = "unknown command '" + std::string(command.name) +
+                    "': this port is only a Sentinel. Use the port of --listen."};
 }
 
 bool isGuest(const RespSession& session) {
@@ -184,19 +179,16 @@ bool isOpenToGuests(const CommandSpec& command, Args args) {
   static constexpr auto events = std::to_array<std::string_view>(
       {"+switch-master", "+sdown", "-sdown", "+odown", "-odown", "+reboot", "+sentinel", "+slave",
        "+slave-reconf-done", "+replica-reconf-done"});
-  constexpr auto names = std::to_array<std::string_view>(
-      {"client|getname", "client|setinfo", "client|setname", "ping", "punsubscribe", "role",
-       "sentinel|get-master-addr-by-name", "sentinel|master", "sentinel|masters",
-       "sentinel|replicas", "sentinel|sentinels", "sentinel|slaves", "unsubscribe"});
   const auto isEvent = [](std::string_view name) { return std::ranges::count(events, name) != 0; };
   const auto isPattern = [&](std::string_view name) {
     if (name == "*" || isEvent(name)) return true;
     if (name.starts_with("[-+]") || name.starts_with("[+-]")) name.remove_prefix(4);
     return isEvent(std::string("+").append(name));
   };
-  if (command.name == "subscribe") return std::ranges::all_of(args.subspan(1), isEvent);
-  if (command.name == "psubscribe") return std::ranges::all_of(args.subspan(1), isPattern);
-  return std::ranges::count(names, command.name) != 0;
+  if (command.is(CommandKind::Subscribe)) return std::ranges::all_of(args.subspan(1), isEvent);
+  if (command.is(CommandKind::PatternSubscribe))
+    return std::ranges::all_of(args.subspan(1), isPattern);
+  return command.hasTrait(trait::forGuests);
 }
 
 // The port for clients must not have the section Sentinel: by it, Ray tells the two kinds apart.

@@ -7,10 +7,8 @@
 
 namespace raft::redis {
 
-// Rejects what the Sentinel port does not offer, a PUBLISH on a channel of Sentinel, and a FAILOVER
-// of an unknown master.
-std::optional<Rejection> checkSentinelRules(const ServerContext& server, bool isAtSentinelPort,
-                                            const CommandSpec& command, Args args);
+// For a command without trait::atSentinelPort.
+Rejection rejectionAtSentinelPort(const CommandSpec& command);
 // A guest is a client of the Sentinel port that has given no password, and needs none for discovery
 // and events (--sentinel-no-password).
 bool isGuest(const RespSession& session);

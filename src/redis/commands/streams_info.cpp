@@ -214,11 +214,16 @@ std::uint64_t bytesOfConsumersInfo(Args args, const Keyspace& keys) {
 }
 
 constexpr auto infoRows = std::to_array<CommandSpec>({
-    {.name = "xinfo", .arity = -2, .summary = "Inspects a stream.", .since = 2},
+    {.name = "xinfo",
+     .arity = -2,
+     .needs = {.categories = "slow", .ofHelp = "stream slow"},
+     .summary = "Inspects a stream.",
+     .since = 2},
     {.name = "xinfo|stream",
      .arity = -3,
      .flags = CommandSpec::ReadOnly,
      .keys = keyAfterSubcommand,
+     .needs = {"read stream slow", Access::Read},
      .handler = describeStream,
      .summary = "Tells a stream's length, ids and counters.",
      .since = 2,
@@ -227,6 +232,7 @@ constexpr auto infoRows = std::to_array<CommandSpec>({
      .arity = 3,
      .flags = CommandSpec::ReadOnly,
      .keys = keyAfterSubcommand,
+     .needs = {"read stream slow", Access::Read},
      .handler = describeGroups,
      .summary = "Lists a stream's groups.",
      .since = 2,
@@ -235,6 +241,7 @@ constexpr auto infoRows = std::to_array<CommandSpec>({
      .arity = 4,
      .flags = CommandSpec::ReadOnly,
      .keys = keyAfterSubcommand,
+     .needs = {"read stream slow", Access::Read},
      .handler = describeConsumers,
      .summary = "Lists a group's consumers.",
      .since = 2,

@@ -90,10 +90,10 @@ Args keysOfRead(Args args) {
 }
 
 std::string_view errorInScript(const CommandSpec& command, Args args) {
-  if (command.name != "xread" && command.name != "xreadgroup") return {};
+  if (command.operands != Operands::StreamRead) return {};
   for (Args rest = args.subspan(1); sizeOfOption(rest) > 0;) {
     if (equalsIgnoreCase(rest[0], "block")) {
-      return command.name == "xread"
+      return command.has(CommandSpec::ReadOnly)
                  ? "ERR xread command is not allowed with BLOCK option from scripts"
                  : "ERR xreadgroup command is not allowed with BLOCK option from scripts";
     }

@@ -50,7 +50,8 @@ struct Sandbox : Meter {
   std::string text = {};                     // that command's reply, and in the end the script's
   std::uint64_t countedBytes = 0;            // the size of the script's reply
   // The errors that calls of unsupported.h have given, each with the name of its last call.
-  std::map<std::string, std::string_view> unsupportedErrors = {};
+  std::map<std::string, std::string> unsupportedErrors = {};
+  std::string refusedName = {};
 };
 
 // A function that scripts may call, and how it is metered.

@@ -41,14 +41,15 @@ std::string_view collectArguments(lua_State* state) {
 }
 
 // Whether the script's user may call Sandbox::words. If not, Sandbox::text has the error reply.
-bool userMayCall(Sandbox& sandbox, const CommandSpec& command) {
+bool userMayCall(Sandbox& sandbox, const CommandSpec& command, bool isOnlyTest = false) {
   RequestState& request = sandbox.call.request;
   if (!request.hasNamedUser) return true;
   std::uint64_t work = 0;
   sandbox.text.clear();
-  if (const auto denied =
-          acl::checkCommand(request.user, command, sandbox.words, request.database, work)) {
+  if (const auto denied = acl::checkCommand(acl::callerOf(request), command, sandbox.words, work)) {
     sandbox.text.append(acl::deniedInScript).append(denied->reason);
+    if (!isOnlyTest && request.deniedCalls.size() < acl::maxLoggedCallsPerRequest)
+      request.deniedCalls.push_back(acl::attemptOf(denied->denial, "lua"));
   }
   sandbox.charge(1 + (work / workPerInstruction));  // it may leave without running destructors
   return sandbox.text.empty();
@@ -228,7 +229,7 @@ int checkCommandOfUser(lua_State* state) {
   if (!error.empty()) return raiseReply(state, error);
   const CommandSpec* command =
       resolve(sandbox.words, sandbox.call.request.version).value_or(nullptr);
-  lua_pushboolean(state, command != nullptr && userMayCall(sandbox, *command) ? 1 : 0);
+  lua_pushboolean(state, command != nullptr && userMayCall(sandbox, *command, true) ? 1 : 0);
   return 1;
 }
 

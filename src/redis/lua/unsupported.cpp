@@ -1,54 +1,9 @@
 #include "redis/lua/unsupported.h"
 
+#include "redis/commands/absent.h"
+
 namespace raft::redis::lua {
 namespace {
-
-constexpr auto unsupportedCommands = std::to_array<std::string_view>({"acl help",
-                                                                      "command",
-                                                                      "dump",
-                                                                      "function help",
-                                                                      "geoadd",
-                                                                      "geodist",
-                                                                      "geohash",
-                                                                      "geopos",
-                                                                      "georadius",
-                                                                      "georadius_ro",
-                                                                      "georadiusbymember",
-                                                                      "georadiusbymember_ro",
-                                                                      "geosearch",
-                                                                      "geosearchstore",
-                                                                      "info",
-                                                                      "lastsave",
-                                                                      "latency help",
-                                                                      "lcs",
-                                                                      "lolwut",
-                                                                      "memory doctor",
-                                                                      "memory malloc-stats",
-                                                                      "memory purge",
-                                                                      "memory stats",
-                                                                      "migrate",
-                                                                      "module help",
-                                                                      "object freq",
-                                                                      "object idletime",
-                                                                      "pfdebug",
-                                                                      "pfselftest",
-                                                                      "pubsub",
-                                                                      "restore",
-                                                                      "restore-asking",
-                                                                      "slowlog",
-                                                                      "sort",
-                                                                      "sort_ro",
-                                                                      "wait",
-                                                                      "waitaof"});
-
-// Those of Redis 7.4 and 8, from version 5 on. A star stands for any rest.
-constexpr auto laterCommands = std::to_array<std::string_view>(
-    {"bf.*",        "cf.*",    "cms.*",       "digest",   "ft.*",     "hexpire",    "hexpireat",
-     "hexpiretime", "hgetdel", "hgetex",      "hpersist", "hpexpire", "hpexpireat", "hpexpiretime",
-     "hpttl",       "hsetex",  "httl",        "json.*",   "msetex",   "tdigest.*",  "topk.*",
-     "ts.*",        "vadd",    "vcard",       "vdim",     "vemb",     "vgetattr",   "vinfo",
-     "vismember",   "vlinks",  "vrandmember", "vrange",   "vrem",     "vsetattr",   "vsim",
-     "xackdel",     "xcfgset", "xdelex"});
 
 // From version 5 on these are nil, since scripts test for them. Lua has these words for a call.
 constexpr auto missingFunctions = std::to_array<std::pair<std::string_view, std::string_view>>(
@@ -63,11 +18,27 @@ void stopAt(Sandbox& sandbox, std::string_view name) {
   sandbox.stopIfLimitIsPassed();
 }
 
-bool callsCommand(Args words, std::string_view name) {
-  const std::size_t blank = name.find(' ');
-  return equalsIgnoreCase(words[0], name.substr(0, blank)) &&
-         (blank == std::string_view::npos ||
-          (words.size() > 1 && equalsIgnoreCase(words[1], name.substr(blank + 1))));
+// Returns the name of a refused call, or an empty one if the refusal is the script's own fault.
+std::string unsupportedNameOf(Args words, MachineVersion version) {
+  const CommandSpec* row = findCommand(words[0], version);
+  if (row != nullptr && row->hasTrait(trait::inScriptsAtRedis)) return std::string(row->name);
+  if (version < firstVersionWithAnyName) {
+    const AbsentCommand* absent = findAbsentCommand(words);
+    std::string name(absent != nullptr && absent->undoesScriptsSince <= version ? absent->name
+                                                                                : "");
+    std::ranges::replace(name, '|', ' ');
+    return name;
+  }
+  const ResolvedCommand command = resolve(words, version);
+  if (command) return {};
+  const auto shown = [](std::string_view word) {
+    return word.empty() ? " " : lowerCase(word.substr(0, maxCommandNameBytes));
+  };
+  switch (command.error().code) {
+    case RejectionCode::UnknownCommand: return shown(words[0]);
+    case RejectionCode::UnknownSubcommand: return shown(words[0]) + " " + shown(words[1]);
+    default: return {};
+  }
 }
 
 bool mayCatch(const Sandbox& sandbox) { return catchesUnsupported(sandbox.call.request.version); }
@@ -101,21 +72,9 @@ int ignoreCall(lua_State*) { return 0; }
 
 }  // namespace
 
-std::string_view findUnsupportedCommand(Args words, MachineVersion version) {
-  for (const std::string_view name : unsupportedCommands) {
-    if (callsCommand(words, name)) return name;
-  }
-  const std::string_view called = words[0];
-  if (!catchesUnsupported(version) || findCommand(called, version) != nullptr) return {};
-  for (const std::string_view name : laterCommands) {
-    const std::size_t star = name.find('*');
-    if (equalsIgnoreCase(called.substr(0, star), name.substr(0, star))) return name;
-  }
-  return {};
-}
-
 void noteRefusedCommand(Sandbox& sandbox, std::string_view error) {
-  const std::string_view name = findUnsupportedCommand(sandbox.words, sandbox.call.request.version);
+  std::string& name = sandbox.refusedName;  // stopAt() runs no destructors
+  name = unsupportedNameOf(sandbox.words, sandbox.call.request.version);
   if (name.empty()) {
     sandbox.unsupportedErrors.erase(wordsOfError(error));  // these words are the script's fault now
   } else if (mayCatch(sandbox)) {
@@ -144,7 +103,11 @@ void makeUnsupportedCatchable(Sandbox& sandbox) {
 void stopIfUnsupportedLeaves(Sandbox& sandbox) {
   if (!isErrorReply(sandbox.text) || !mayCatch(sandbox)) return;
   for (const auto& [words, name] : sandbox.unsupportedErrors) {
-    if (sandbox.text.contains(words)) stopAt(sandbox, name);
+    if (!sandbox.text.contains(words)) continue;
+    RequestState& request = sandbox.call.request;
+    if (request.version >= firstVersionWithAnyName && words.starts_with("Unknown Redis command"))
+      request.notePassed(PassedLimit::UnknownCommand);
+    stopAt(sandbox, name);
   }
   for (const auto& [name, words] : missingFunctions) {
     if (!sandbox.text.contains(words)) continue;

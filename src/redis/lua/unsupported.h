@@ -1,6 +1,6 @@
 // What a script can call at Redis, but not here. Under version 4 of the store, such a call ends
 // the script as a limit does, so that no half of it remains. From version 5 on, it gives an error
-// that the script may catch. Only an error that leaves it undoes it. The lists are stored data.
+// that the script may catch. Only an error that leaves it undoes it. All this is stored data.
 #pragma once
 #include <string_view>
 
@@ -8,10 +8,7 @@
 
 namespace raft::redis::lua {
 
-// Returns the command's name in the lists, or an empty one.
-std::string_view findUnsupportedCommand(Args words, MachineVersion version);
-
-// These do nothing if Redis would refuse the call, too. The command is that of Sandbox::words.
+// These do nothing if the refusal is the script's own fault. The command is Sandbox::words.
 void noteRefusedCommand(Sandbox& sandbox, std::string_view error);
 void noteMissingGlobal(Sandbox& sandbox, std::string_view name);
 // Call it after a command, which may have called RequestState::noteUnsupported().

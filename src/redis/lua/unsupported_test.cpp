@@ -38,7 +38,19 @@ TEST_F(UnsupportedCalls, AnErrorThatLeavesTheScriptUndoesIt) {
   EXPECT_EQ(say({"GET", "n"}), "$1 1");
 }
 
+TEST_F(UnsupportedCalls, FromVersion6AnyUnknownCommandUndoesTheScriptThatItEnds) {
+  const std::string write = "redis.call('incr', 'n') ";
+  refuses(write + "redis.call('SROT')", "calls 'srot'");
+  refuses(write + "return redis.pcall('object', 'new')", "calls 'object new'");
+  refuses(write + "redis.call('')", nothingHasChanged);
+  refuses(write + "redis.call('info')", nothingHasChanged);
+  EXPECT_EQ(eval("redis.pcall('srot') return " + write), ":1");
+  refuses(write + "redis.pcall('srot') redis.call('get')", "Wrong number");
+  EXPECT_EQ(say({"GET", "n"}), "$1 2");
+}
+
 TEST_F(UnsupportedCalls, AScriptsOwnErrorAfterAFallbackKeepsItsWrites) {
+  context.version = 5;
   const std::string start = "redis.call('incr', 'n') redis.pcall('hexpire') ";
   refuses(start + "return redis.error_reply('LOCKED now')", "-LOCKED now");
   refuses(start + "redis.call('srot')", "Unknown Redis command");

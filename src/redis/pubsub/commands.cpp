@@ -115,85 +115,140 @@ void countPatterns(RespSession& session, Args, Reply& reply) {
   replyWithCount(reply, session.server().census.names(Kind::Pattern).size());
 }
 
+std::optional<Rejection> checkChannel(const RespSession&, Args args) {
+  if (!isSentinelChannel(args[1])) return std::nullopt;
+  return Rejection{.code = RejectionCode::SentinelRule,
+                   .reason = std::string(sentinelChannelIsReserved)};
+}
+
+std::optional<Kind> subscriptionOf(CommandKind command) {
+  switch (command) {
+    case CommandKind::Subscribe: return Kind::Channel;
+    case CommandKind::PatternSubscribe: return Kind::Pattern;
+    case CommandKind::ShardSubscribe: return Kind::ShardChannel;
+    default: return std::nullopt;
+  }
+}
+
 constexpr int subscriptionFlags = CommandSpec::PubSub | CommandSpec::NoScript;
 
 constexpr auto rows = std::to_array<CommandSpec>({
     {.name = "publish",
      .arity = 3,
      .flags = CommandSpec::PubSub | CommandSpec::Fast,
+     .needs = {"pubsub fast"},
+     .operands = Operands::OneChannel,
+     .kind = CommandKind::Publish,
+     .check = checkChannel,
      .handler = publish<Kind::Channel>,
      .summary = "Sends a message to a channel's subscribers at all members.",
      .since = 2},
     {.name = "subscribe",
      .arity = -2,
      .flags = subscriptionFlags,
+     .needs = {"pubsub slow"},
+     .operands = Operands::Channels,
+     .traits = trait::whileSubscribed | trait::setsUp | trait::atSentinelPort | trait::forGuests,
+     .kind = CommandKind::Subscribe,
      .handler = subscribe<Kind::Channel>,
      .summary = "Subscribes to channels.",
      .since = 2},
     {.name = "psubscribe",
      .arity = -2,
      .flags = subscriptionFlags,
+     .needs = {"pubsub slow"},
+     .operands = Operands::ChannelPatterns,
+     .traits = trait::whileSubscribed | trait::setsUp | trait::atSentinelPort | trait::forGuests,
+     .kind = CommandKind::PatternSubscribe,
      .handler = subscribe<Kind::Pattern>,
      .summary = "Subscribes to the channels that match patterns.",
      .since = 2},
     {.name = "unsubscribe",
      .arity = -1,
      .flags = subscriptionFlags,
+     .needs = {"pubsub slow"},
+     .traits = trait::whileSubscribed | trait::setsUp | trait::atSentinelPort | trait::forGuests,
      .handler = unsubscribe<Kind::Channel>,
      .summary = "Unsubscribes from some channels, or from all.",
      .since = 2},
     {.name = "punsubscribe",
      .arity = -1,
      .flags = subscriptionFlags,
+     .needs = {"pubsub slow"},
+     .traits = trait::whileSubscribed | trait::setsUp | trait::atSentinelPort | trait::forGuests,
      .handler = unsubscribe<Kind::Pattern>,
      .summary = "Unsubscribes from some patterns, or from all.",
      .since = 2},
-    {.name = "pubsub", .arity = -2, .summary = "Inspects the subscriptions.", .since = 2},
+    {.name = "pubsub",
+     .arity = -2,
+     .needs = {"slow"},
+     .traits = trait::inScriptsAtRedis,
+     .summary = "Inspects the subscriptions.",
+     .since = 2},
     {.name = "pubsub|channels",
      .arity = -2,
      .flags = subscriptionFlags | CommandSpec::Report,
+     .needs = {"pubsub slow"},
+     .kind = CommandKind::SubscriberCount,
      .handler = listChannels<Kind::Channel>,
      .summary = "Lists the channels that have subscribers.",
      .since = 2},
     {.name = "pubsub|numsub",
      .arity = -2,
      .flags = subscriptionFlags | CommandSpec::Report,
+     .needs = {"pubsub slow"},
+     .kind = CommandKind::SubscriberCount,
      .handler = countSubscribers<Kind::Channel>,
      .summary = "Counts the subscribers of channels.",
      .since = 2},
     {.name = "pubsub|numpat",
      .arity = 2,
      .flags = subscriptionFlags,
+     .needs = {"pubsub slow"},
+     .kind = CommandKind::SubscriberCount,
      .handler = countPatterns,
      .summary = "Counts the patterns that have subscribers.",
      .since = 2},
     {.name = "spublish",
      .arity = 3,
      .flags = CommandSpec::PubSub | CommandSpec::Fast,
+     .needs = {"pubsub fast"},
+     .operands = Operands::OneChannel,
+     .kind = CommandKind::ShardPublish,
      .handler = publish<Kind::ShardChannel>,
      .summary = "Sends a message to a sharded channel's subscribers at all members.",
      .since = 3},
     {.name = "ssubscribe",
      .arity = -2,
      .flags = subscriptionFlags,
+     .needs = {"pubsub slow"},
+     .operands = Operands::Channels,
+     .traits = trait::whileSubscribed | trait::setsUp,
+     .kind = CommandKind::ShardSubscribe,
      .handler = subscribe<Kind::ShardChannel>,
      .summary = "Subscribes to sharded channels.",
      .since = 3},
     {.name = "sunsubscribe",
      .arity = -1,
      .flags = subscriptionFlags,
+     .needs = {"pubsub slow"},
+     .traits = trait::whileSubscribed | trait::setsUp,
      .handler = unsubscribe<Kind::ShardChannel>,
      .summary = "Unsubscribes from some sharded channels, or from all.",
      .since = 3},
     {.name = "pubsub|shardchannels",
      .arity = -2,
      .flags = subscriptionFlags | CommandSpec::Report,
+     .needs = {"pubsub slow"},
+     .kind = CommandKind::SubscriberCount,
      .handler = listChannels<Kind::ShardChannel>,
      .summary = "Lists the sharded channels that have subscribers.",
      .since = 3},
     {.name = "pubsub|shardnumsub",
      .arity = -2,
      .flags = subscriptionFlags | CommandSpec::Report,
+     .needs = {"pubsub slow"},
+     .kind = CommandKind::SubscriberCount,
      .handler = countSubscribers<Kind::ShardChannel>,
      .summary = "Counts the subscribers of sharded channels.",
      .since = 3},
@@ -201,46 +256,36 @@ constexpr auto rows = std::to_array<CommandSpec>({
 
 }  // namespace
 
-bool subscribes(const CommandSpec& command) {
-  return command.has(CommandSpec::PubSub) && command.name.ends_with("subscribe") &&
-         !command.name.ends_with("unsubscribe");
-}
+bool subscribes(const CommandSpec& command) { return subscriptionOf(command.kind).has_value(); }
 
 bool needsReadIndex(const CommandSpec& command) {
-  return subscribes(command) ||
-         (command.has(CommandSpec::PubSub) && command.name.starts_with("pubsub|"));
+  return subscribes(command) || command.is(CommandKind::SubscriberCount);
 }
 
 bool hasRoomFor(const Subscriber& subscriber, std::span<const std::vector<std::string>> commands) {
-  constexpr std::array verbs = {"subscribe", "psubscribe", "ssubscribe"};
   Subscriber::Wanted wanted;
   for (const std::span<const std::string> words : commands) {
-    for (const Kind kind : {Kind::Channel, Kind::Pattern, Kind::ShardChannel}) {
-      if (words.empty() || !equalsIgnoreCase(words[0], verbs.at(std::to_underlying(kind))))
-        continue;
-      for (const std::string& name : words.subspan(1)) wanted.emplace_back(kind, name);
+    if (words.empty()) continue;
+    if (const std::optional<Kind> kind =
+            subscriptionOf(findCommand(words[0], latestVersion)->kind)) {
+      for (const std::string& name : words.subspan(1)) wanted.emplace_back(*kind, name);
     }
   }
   return !subscriber.checkRoom(wanted);
 }
 
 bool publishes(const CommandSpec& command) {
-  return command.has(CommandSpec::PubSub) && command.name.ends_with("publish");
+  return command.is(CommandKind::Publish) || command.is(CommandKind::ShardPublish);
 }
 
 bool mayPublish(const CommandSpec& command) {
-  return publishes(command) || command.name == "exec" || command.name.starts_with("eval");
-}
-
-bool isAllowedWhileSubscribed(const CommandSpec& command) {
-  const std::string_view name = command.name;
-  return name.ends_with("subscribe") || name == "ping" || name == "quit" || name == "reset";
+  return publishes(command) || command.is(CommandKind::Exec) || command.runsScript();
 }
 
 std::vector<std::string> wordsToKeep(const CommandSpec& command, Args args) {
   if (publishes(command)) return {std::string(args[0]), std::string(args[1])};
   // In a transaction, a PING may follow a SUBSCRIBE.
-  if (needsReadIndex(command) || command.name == "ping") return {args.begin(), args.end()};
+  if (needsReadIndex(command) || command.is(CommandKind::Ping)) return {args.begin(), args.end()};
   return {};
 }
 
@@ -248,12 +293,12 @@ void completeCommand(RespSession& session, const CommandSpec& command,
                      const std::vector<std::string>& kept, std::string_view stored, Reply& reply) {
   if (isErrorReply(stored)) return reply.raw(stored);
   const ServerContext& server = session.server();
-  if (command.name == "publish") {
+  if (command.is(CommandKind::Publish)) {
     return replyWithCount(reply, server.broker.receiversOf(kept[1]) +
                                      server.census.subscribersOf(Kind::Channel, kept[1]) +
                                      server.census.subscribersByPatterns(kept[1]));
   }
-  if (command.name == "spublish") {
+  if (command.is(CommandKind::ShardPublish)) {
     return replyWithCount(reply, subscribersOf(server, Kind::ShardChannel, kept[1]));
   }
   const std::vector<std::string_view> args(kept.begin(), kept.end());

@@ -19,8 +19,6 @@ bool hasRoomFor(const Subscriber& subscriber, std::span<const std::vector<std::s
 bool publishes(const CommandSpec& command);
 // Whether it may publish. Its client gets such a message after the reply.
 bool mayPublish(const CommandSpec& command);
-// Whether a client that is Subscriber::isRestricted() may use it.
-bool isAllowedWhileSubscribed(const CommandSpec& command);
 
 // For some commands in a request, the session writes the reply: only it knows the member's
 // subscriptions. Returns the words that completeCommand() needs for that, and none for the others.

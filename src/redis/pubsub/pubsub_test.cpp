@@ -73,7 +73,7 @@ TEST_F(PubSub, ASubscriptionBeginsAfterItsReadIndex) {
   two.receive("SUBSCRIBE a\r\n");
   two.processInput(out);
   two.fail(false, "No leader.", out);
-  EXPECT_EQ(out, "-CLUSTERDOWN No leader.\r\n");
+  EXPECT_TRUE(out.empty() && two.isClosed());
   EXPECT_EQ(two.subscriber.count(), 0U);
 }
 

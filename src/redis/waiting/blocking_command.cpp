@@ -81,18 +81,24 @@ bool isEnd(std::string_view word) {
   return equalsIgnoreCase(word, "left") || equalsIgnoreCase(word, "right");
 }
 
-std::optional<Shape> shapeOf(std::string_view name, Args args) {
+// The ends of the lists, if it names any, stand between its keys and its timeout.
+std::optional<Shape> shapeOfMove(Args args) {
+  if (!std::ranges::all_of(args.subspan(3, args.size() - 4), isEnd)) return std::nullopt;
+  return withTimeout({}, args.back());
+}
+
+std::optional<Shape> shapeOf(CommandKind kind, Args args) {
   using enum ValueType;
-  if (name == "blpop") return shapeOfPop(args, List, "lpush");
-  if (name == "brpop") return shapeOfPop(args, List, "rpush");
-  if (name == "bzpopmin" || name == "bzpopmax") return shapeOfPop(args, SortedSet, "zadd");
-  if (name == "blmpop") return shapeOfMultiPop(args, List);
-  if (name == "bzmpop") return shapeOfMultiPop(args, SortedSet);
-  if (name == "xread" || name == "xreadgroup") return shapeOfRead(args);
-  if (name == "brpoplpush" || (name == "blmove" && isEnd(args[3]) && isEnd(args[4]))) {
-    return withTimeout({}, args.back());
+  switch (kind) {
+    case CommandKind::WaitAtLeft: return shapeOfPop(args, List, "lpush");
+    case CommandKind::WaitAtRight: return shapeOfPop(args, List, "rpush");
+    case CommandKind::WaitForLists: return shapeOfMultiPop(args, List);
+    case CommandKind::WaitForScore: return shapeOfPop(args, SortedSet, "zadd");
+    case CommandKind::WaitForScores: return shapeOfMultiPop(args, SortedSet);
+    case CommandKind::WaitToMove: return shapeOfMove(args);
+    case CommandKind::WaitForEntries: return shapeOfRead(args);
+    default: return std::nullopt;
   }
-  return std::nullopt;
 }
 
 // The strings and scores of a pop's reply, in their order, however its arrays nest.
@@ -144,11 +150,11 @@ std::string answerOf(Protocol protocol, const auto& write) {
 }  // namespace waiting
 
 bool mayBlock(const CommandSpec& command, Args args) {
-  return command.has(CommandSpec::Blocking) && waiting::shapeOf(command.name, args);
+  return command.has(CommandSpec::Blocking) && waiting::shapeOf(command.kind, args);
 }
 
 std::vector<std::string_view> wordsToPutBack(Args pop, std::string_view reply) {
-  const waiting::Shape shape = waiting::shapeOf(lowerCase(pop[0]), pop).value_or(waiting::Shape());
+  const waiting::Shape shape = waiting::shapeOf(kindOf(pop), pop).value_or(waiting::Shape());
   if (shape.undo.empty()) return {};
   const std::vector<std::string_view> scalars = waiting::scalarsOf(reply);
   if (scalars.empty()) return {};
@@ -161,7 +167,7 @@ BlockingCommand::BlockingCommand(std::string_view request) {
   RAFT_ASSERT(!args.empty(), "A session has made the request.");
   header_ = reader.header();
   words_.assign(args.begin(), args.end());
-  shape_ = waiting::shapeOf(lowerCase(args[0]), args).value_or(Shape());
+  shape_ = waiting::shapeOf(kindOf(args), args).value_or(Shape());
 }
 
 std::uint64_t BlockingCommand::supply(const Dataset& data, std::size_t index) const {
@@ -198,11 +204,12 @@ bool BlockingCommand::mustRunFirst(const Dataset& data) const {
 }
 
 std::optional<Rejection> BlockingCommand::checkUser(const Dataset& data) const {
-  if (header_.user == acl::defaultUserId) return std::nullopt;
+  if (acl::isOfDefault(header_.user) && data.users.ofDefault.admits(header_.user))
+    return std::nullopt;
   const std::vector<std::string_view> args(words_.begin(), words_.end());
   std::uint64_t work = 0;
-  return acl::checkCommand(data.users.findEnabled(header_.user).get(),
-                           *findCommand(args[0], latestVersion), args, header_.database, work);
+  return acl::checkCommand({data.users.findEnabled(header_.user).get(), header_.database},
+                           *findCommand(args[0], latestVersion), args, work);
 }
 
 void BlockingCommand::beginWaiting(const Dataset& data) {

@@ -176,6 +176,7 @@ void ClientConnection::drop(std::string_view lastWords) {
 
 void ClientConnection::dismiss() {
   if (session_.isClosed() || link_ == Link::Done) return;
+  if (session_.isSettingUp() && unsentBytes() + replies_.size() == 0) return drop({});
   if (session_.isWaiting() && !shared_.service.waiters->isIdle(session_.client.id)) return;
   session_.close();
   proceed();
@@ -211,6 +212,10 @@ void ClientConnection::submit(redis::PendingRequest request) {
     if (data != nullptr && data->settings.redelivery) connection_->watchPeer();
     isInBlockingCommand_ = true;
     return shared_.service.waiters->add(session_.client.id, request.bytes);
+  }
+  if (session_.isSettingUp() && shared_.hasGivenUp()) {
+    ++shared_.failed.notDone;
+    return session_.fail(false, {}, replies_);
   }
   submittedAt_ = shared_.now();
   request_ = std::move(request);

@@ -3,6 +3,8 @@
 #include <cfenv>
 
 #include "node/words.h"
+#include "redis/commands/command.h"
+#include "redis/refused_scripts.h"
 #include "redis/request.h"
 #include "wal/format.h"
 
@@ -41,11 +43,10 @@ int flagsToWatch(std::string_view bytes, const redis::ScriptCache& scripts) {
   int flags = 0;
   auto request = redis::RequestReader::open(bytes).value_or(redis::RequestReader());
   for (redis::Args args = request.next(); !args.empty(); args = request.next()) {
-    if (args.size() < 3) continue;
-    const std::string name = redis::lowerCase(args[0]);
-    if (name == "eval" || name == "eval_ro") flags |= flagsToWatchIn(args[1]);
-    if (name == "script") flags |= flagsToWatchIn(args[2]);  // LOAD computes constant expressions
-    if (!name.starts_with("evalsha") || args[1].size() != 40) continue;
+    const redis::CommandKind kind = redis::kindOf(args);
+    // SCRIPT LOAD counts, since it computes constant expressions.
+    if (const auto text = redis::scriptTextOf(kind, args)) flags |= flagsToWatchIn(*text);
+    if (kind != redis::CommandKind::ScriptBySha || args[1].size() != 40) continue;
     if (const auto text = scripts.find(redis::lowerCase(args[1]))) flags |= flagsToWatchIn(*text);
   }
   return flags;

@@ -99,6 +99,7 @@ void StoreService::observeMessages() {
 void StoreService::observeChanges() {
   observer_.onUsersChanged =
       std::bind_front(&redis::ServerContext::onUsersChanged, &shared_.service);
+  observer_.onCallsDenied = std::bind_front(&redis::ServerContext::onCallsDenied, &shared_.service);
   observer_.onAudit = [this](const redis::AuditRecord& record) {
     const auto running = std::chrono::floor<Duration>(host_->now() - startedAt_);
     host_->log(auditEntryOf(record, std::chrono::milliseconds(shared_.clusterTime()) - running));

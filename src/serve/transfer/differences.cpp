@@ -24,8 +24,8 @@ std::string shortList(Words names) {
 // Replicas, operators and the import itself send these, so they tell nothing of an application.
 bool isForUpkeep(std::string_view command) {
   constexpr auto names = std::to_array<std::string_view>(
-      {"acl", "bgrewriteaof", "bgsave", "config|rewrite", "failover", "lastsave", "latency",
-       "psync", "replconf", "replicaof", "save", "slaveof", "sync"});
+      {"acl", "bgrewriteaof", "bgsave", "config|rewrite", "failover", "function|list", "lastsave",
+       "latency", "psync", "replconf", "replicaof", "save", "slaveof", "sync"});
   const std::string_view container = command.substr(0, command.find('|'));
   return command.ends_with("|help") || std::ranges::any_of(names, [&](std::string_view name) {
            return name == command || name == container;
@@ -50,7 +50,7 @@ Words unsupportedCommands(const RemoteInfo& stats) {
   return found;
 }
 
-// The next three functions return whether the source has answered.
+// The next four functions return whether the source has answered.
 bool noteCommands(const RemoteInfo& stats, Progress& progress) {
   if (const Words commands = unsupportedCommands(stats); !commands.empty()) {
     progress.note("Not supported: the source has run " + shortList(commands) +
@@ -71,6 +71,20 @@ bool noteUsers(Remote& remote, Progress& progress) {
                   ". Allow ACL LIST at the source, or create them again (docs/server/users.md).");
   }
   return !reply.elements.empty();
+}
+
+bool noteLibraries(Remote& remote, const RemoteInfo& info, Progress& progress) {
+  if (text::parseCount(info.field("number_of_libraries")).value_or(0) == 0) return true;
+  remote.send({"FUNCTION", "LIST"});
+  const RespReply reply = remote.receive();
+  Words names;
+  for (const RespReply& library : reply.elements) {
+    if (library.elements.size() > 1) names.push_back(text::quoted(library.elements[1].text));
+  }
+  if (names.empty()) return false;
+  progress.note("Not copied: the function libraries " + text::andList(names) +
+                ". Raftlab has no FCALL: turn their functions into scripts for EVAL.");
+  return true;
 }
 
 bool noteSetting(Remote& remote, const std::string& name, std::string_view remedy,
@@ -99,6 +113,7 @@ void noteDifferences(Remote& remote, const RemoteInfo& info, const RemoteInfo& c
   if (!noteCommands(commandStats, progress)) unknown.emplace_back("commands (INFO commandstats)");
   if (!hasReadUsers && !noteUsers(remote, progress))
     unknown.emplace_back("users (ACL LIST, ACL USERS)");
+  if (!noteLibraries(remote, info, progress)) unknown.emplace_back("functions (FUNCTION LIST)");
   const bool hasEvents = noteSetting(remote, "notify-keyspace-events", "CONFIG SET", progress);
   const bool hasTimeout = noteSetting(remote, "timeout", "--idle-timeout", progress);
   if (!hasEvents || !hasTimeout) unknown.emplace_back("settings (CONFIG GET)");

@@ -121,10 +121,10 @@ class Import {
         place_(placeOfBackup(path_)),
         items_(*place_.folder, head_.salt, progress_) {}
 
-  void read(Remote& remote) {
+  void read(Remote& remote, bool copiesUsers) {
     const RemoteInfo stats = remote.commandStats();
     const RemoteInfo info = infoOfReadyServer(remote);
-    const std::optional<redis::acl::Users> users = readUsers(remote, progress_);
+    const std::optional<redis::acl::Users> users = readUsers(remote, copiesUsers, progress_);
     if (users) extras_.users = *users;
     noteDifferences(remote, info, stats, users.has_value(), progress_);
     refuseServerThatEvicts(info, remote.address());
@@ -153,7 +153,7 @@ class Import {
   // Returns the exit code.
   int save() {
     totals_ = items_.sort();
-    if (!extras_.users.isUnused()) version_ = redis::firstVersionWithUsers.value;
+    if (!extras_.users.isUnused()) version_ = versionFor(extras_.users).value;
     wal::BackupHeader header = {.milliseconds = static_cast<std::uint64_t>(head_.now),
                                 .keys = totals_.keys,
                                 .blockBytes = backupBlockBytes,
@@ -253,13 +253,17 @@ class Import {
   std::uint64_t named_ = 0;
 };
 
-int runImport(const Arguments& arguments) {
+struct ImportArguments : Arguments {
+  bool omitsUsers = false;
+};
+
+int runImport(const ImportArguments& arguments) {
   const auto run = [&] {
     arguments.checkOperands(0, "redis://HOST:PORT FILE");
     std::ignore = std::signal(SIGXFSZ, SIG_IGN);  // the write fails instead
     Remote remote(arguments.operands[0], arguments);
     Import job(arguments.operands[1]);
-    job.read(remote);
+    job.read(remote, !arguments.omitsUsers);
     return job.save();
   };
   return runTransfer(run, [] { return "No backup was saved."; });
@@ -268,11 +272,14 @@ int runImport(const Arguments& arguments) {
 }  // namespace
 
 Subcommand importSubcommand() {
-  const auto arguments = std::make_shared<Arguments>();
+  const auto arguments = std::make_shared<ImportArguments>();
+  std::vector<Flag> flags = arguments->flags();
+  flags.push_back(switchFlag("no-users", arguments->omitsUsers,
+                             "Copy none of the source's users and passwords"));
   return {.name = "import",
           .summary = "Copy the data of a running Redis or Valkey into a backup",
           .footer = importFooter,
-          .flags = arguments->flags(),
+          .flags = std::move(flags),
           .run = [arguments] { return runImport(*arguments); },
           .operands = &arguments->operands};
 }

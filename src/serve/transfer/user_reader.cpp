@@ -1,5 +1,6 @@
 #include "serve/transfer/user_reader.h"
 
+#include <algorithm>
 #include <ranges>
 #include <utility>
 
@@ -38,9 +39,30 @@ std::string addUser(redis::acl::Users& users, std::string_view name, redis::Args
   return fmt::format("A cluster has at most {} users", users.all().size());
 }
 
+void noteLimitsOfDefault(redis::Args words, Progress& progress) {
+  const auto has = [&](std::string_view word) { return std::ranges::count(words, word) != 0; };
+  const auto limits = [](std::string_view word) {
+    return word.starts_with('-') || word.starts_with("db=") || word.starts_with("reset");
+  };
+  if (has("on") && has("~*") && has("+@all") && std::ranges::none_of(words, limits)) return;
+  progress.note(fmt::format(
+      "Not copied: the source {}. In the new cluster it may run everything, even FLUSHALL. "
+      "Start the members with --password-file and --admin-password-file, give each client a named "
+      "user, and run `ACL SETUSER default off` as the admin (docs/server/users.md).",
+      has("on") ? "limits the user 'default'" : "has switched the user 'default' off"));
+}
+
+void noteCopied(const redis::acl::Users& users, Progress& progress) {
+  Words names;
+  for (const redis::acl::UserPointer& user : users.all()) names.push_back(text::quoted(user->name));
+  if (names.empty()) return;
+  progress.note("Copied with their passwords: the users " + text::andList(names) +
+                ". A new --password-file does not lock them out. To omit them, use --no-users.");
+}
+
 }  // namespace
 
-std::optional<redis::acl::Users> readUsers(Remote& remote, Progress& progress) {
+std::optional<redis::acl::Users> readUsers(Remote& remote, bool copies, Progress& progress) {
   remote.send({"ACL", "LIST"});
   const RespReply reply = remote.receive();
   if (reply.elements.empty()) return std::nullopt;
@@ -50,7 +72,9 @@ std::optional<redis::acl::Users> readUsers(Remote& remote, Progress& progress) {
     const std::vector<std::string_view> words = wordsOfUser(line.text);
     // A server with another format still gives its keys.
     if (words.size() < 2 || words[0] != "user") return std::nullopt;
-    if (words[1] == redis::acl::defaultUserName) continue;
+    const bool isDefault = words[1] == redis::acl::defaultUserName;
+    if (isDefault) noteLimitsOfDefault(words, progress);
+    if (isDefault || !copies) continue;
     const std::string reason = addUser(users, words[1], redis::Args(words).subspan(2));
     if (reason.empty()) continue;
     if (++leftOut > maxListedNames) continue;
@@ -59,7 +83,19 @@ std::optional<redis::acl::Users> readUsers(Remote& remote, Progress& progress) {
   if (leftOut > maxListedNames) {
     progress.note("Not copied: " + text::counted(leftOut - maxListedNames, "more user") + ".");
   }
+  noteCopied(users, progress);
   return users;
+}
+
+MachineVersion versionFor(const redis::acl::Users& users) {
+  MachineVersion version = redis::firstVersionWithUsers;
+  for (const redis::acl::UserPointer& user : users.all()) {
+    const Words& rules = user->rules.commandRules;
+    const std::vector<std::string_view> words(rules.begin(), rules.end());
+    while (version < redis::latestVersion && !redis::acl::applyRules({}, words, version))
+      ++version.value;
+  }
+  return version;
 }
 
 }  // namespace raft::serve::transfer

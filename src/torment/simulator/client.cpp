@@ -48,6 +48,12 @@ bool endsConnection(const RespReply& reply) {
                              reply.text.starts_with("ERR this client has too many unread replies"));
 }
 
+// A library sends these as it connects, and survives a closed connection, but not an error.
+bool setsUpConnection(std::string_view command) {
+  return command == "AUTH" || command == "HELLO" || command == "SELECT" ||
+         command.ends_with("SUBSCRIBE");
+}
+
 }  // namespace
 
 void Client::call(const Commands& commands, Then then) {
@@ -145,6 +151,7 @@ linear::Outcome Client::outcomeOf(const RespReply& reply) const {
   const bool isAborted =
       code == "EXECABORT" && std::ranges::any_of(answer_.replies, &RespReply::isError);
   if (isAborted || endsConnection(reply) || meetsFullDisk(reply)) return linear::Outcome::NotDone;
+  expect(code != "CLUSTERDOWN" || commandCount_ > 1 || !setsUpConnection(command_), reply);
   expect(acceptsAnyError || ((code == "CLUSTERDOWN" || code == "UNKNOWN") && hasCauseToFail()),
          reply);
   return code == "CLUSTERDOWN" ? linear::Outcome::NotDone : linear::Outcome::Unknown;

@@ -5,48 +5,11 @@
 #include <set>
 
 #include "node/words.h"
-#include "torment/simulator/user_judge.h"
+#include "torment/simulator/user_rights.h"
 #include "torment/simulator/workload.h"
 
 namespace raft::torment::simulator {
 namespace {
-
-namespace may {
-constexpr Rights logIn = 1U << 0, useOldPassword = 1U << 1, useNewPassword = 1U << 2;
-constexpr Rights append = 1U << 3, get = 1U << 4, eval = 1U << 5, pop = 1U << 6;
-constexpr Rights subscribe = 1U << 7, askSession = 1U << 8, runOthers = 1U << 9;
-constexpr Rights readKeys = 1U << 10, writeKeys = 1U << 11, useChannel = 1U << 12;
-constexpr Rights useDatabase1 = 1U << 13, administer = 1U << 14;
-constexpr Rights useKeys = readKeys | writeKeys;
-constexpr Rights atFirst = ~(useNewPassword | administer);
-}  // namespace may
-
-// Rules of ACL SETUSER that take rights away, and those that undo this.
-struct Revocation {
-  Words rules = {};  // none: ACL DELUSER
-  Words undo = {};
-  Rights revokes = 0;
-  Rights grants = 0;  // until the undo
-  Rights keeps = 0;   // both grant these
-};
-
-std::vector<Revocation> allRevocations() {
-  return {{.revokes = ~Rights{0}},
-          {{"off"}, {"on"}, may::logIn},
-          {{"resetpass", ">sesame-new"},
-           {"resetpass", ">sesame-old"},
-           may::useOldPassword,
-           may::useNewPassword},
-          {{"-append", "-get"}, {"+@string"}, may::append | may::get},
-          {{"-@scripting", "-@blocking"}, {"+eval", "+@blocking"}, may::eval | may::pop},
-          {{"-subscribe", "-psubscribe", "-ssubscribe", "-client|id", "-echo"},
-           {"+@pubsub", "+client", "+echo"},
-           may::subscribe | may::askSession},
-          {{"resetkeys", "~other:*"}, {"~team:*"}, may::useKeys},
-          {{"resetkeys", "%R~team:*"}, {"~team:*"}, may::writeKeys, 0, may::readKeys},
-          {{"resetchannels"}, {"&team:*"}, may::useChannel},
-          {{"resetdbs", "db=0"}, {"resetdbs", "db=0,1"}, may::useDatabase1}};
-}
 
 bool isDenial(const RespReply& reply) {
   const auto says = [&](const char* words) { return reply.text.contains(words); };
@@ -97,6 +60,7 @@ class UserWorkload final : public Workload {
         world_.timeline.fail(node::words("m", server + 1, " lists other users after a restart"));
     }
     judgeElements();
+    if (hasLogouts_ && world_.timeline.oneIn(3)) judgeDefaultOff();
   }
 
  private:
@@ -131,9 +95,18 @@ class UserWorkload final : public Workload {
            may::atFirst, ~may::atFirst);
   }
 
+  void kill(Client& admin) {
+    admin.isResult = [](const RespReply& reply) { return reply.text.contains("No such user"); };
+    admin.call({{"CLIENT", "KILL", "USER", "anna"}}, [this](const Answer& answer) {
+      history_.changes.push_back({.call = answer.call, .what = "CLIENT KILL ", .deletes = true});
+      for (Actor& actor : actors_) act(actor);
+    });
+  }
+
   // It undoes each revocation before the next, so that most denials have a single cause.
   void administer(Client& admin) {
     if (world_.timeline.oneIn(3)) admin.leave(Departure::Close);
+    if (hasLogouts_ && world_.timeline.oneIn(8)) return kill(admin);
     if (const Revocation* last = std::exchange(inForce_, nullptr)) {
       if (last->rules.empty() || world_.timeline.oneIn(4)) return create(admin);
       return change(admin, last->undo, last->revokes | last->keeps, last->grants);
@@ -354,7 +327,38 @@ class UserWorkload final : public Workload {
                                      " elements, with ", unknownPops_, " unknown pops"));
   }
 
+  void restartWithAdminPasswords(const Words& passwords) {
+    for (SimulatedServer& server : world_.servers) {
+      server.setAdminPasswords(passwords);
+      server.member.crash(Crash::Kill);
+    }
+  }
+
+  // While a member replays its log, it does not know yet that `default` is off.
+  void judgeDefaultOff() {
+    const Words login = {"AUTH", "root"};
+    restartWithAdminPasswords({login[1]});
+    world_.insist({login, {"ACL", "SETUSER", "default", "off"}});
+    restartWithAdminPasswords({login[1]});
+    Client& stranger = world_.newClient();
+    stranger.acceptsAnyError = true;
+    for (const SimulatedServer* server : world_.staying()) {
+      stranger.onlyServer = server->index();
+      world_.await([&] { return server->process ? "" : "a member is down"; });
+      stranger.call({{"SET", "team:stranger", "1"}}, [](const Answer&) {});
+      world_.await([&] { return stranger.whyBusy(); });
+      stranger.leave(Departure::Close);
+      if (world_.insist({login, {"DEL", "team:stranger"}}, server->index()).reply.text != "0")
+        world_.timeline.fail("`default` writes while it is off");
+    }
+    world_.insist({login, {"ACL", "SETUSER", "default", "on"}});
+    restartWithAdminPasswords({});
+    ++world_.timeline.counters["default switched off"];
+  }
+
   World& world_;
+  const bool hasLogouts_ =
+      world_.staying().front()->member.status().version >= redis::firstVersionWithLogouts;
   const std::vector<Revocation> revocations_ = world_.someOf(allRevocations());
   const std::vector<Action> actions_ =
       world_.someOf<Action>({&UserWorkload::select, &UserWorkload::read, &UserWorkload::write,

@@ -22,6 +22,8 @@ class SimulatedServer final : private node::simulator::Service {
 
   // Its place in World::servers.
   std::size_t index() const { return member.number() - 1; }
+  // It holds from the next start.
+  void setAdminPasswords(Words lines) { settings_.adminPassword.lines = std::move(lines); }
 
   SimulatedMember& member;
   std::unique_ptr<Process> process = {};  // null while it is down
