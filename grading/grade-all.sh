@@ -14,19 +14,33 @@ programs_in() {
     awk -F/ '{ print NF, $0 }' | sort -n | sed 's/^[0-9]* //'
 }
 
-# Copies the submission $1 into the directory $2. Of a directory, the part with the topmost
-# my_raft.py counts, or else with its only .py file. Links inside a submission are not followed.
+# Prints the main file of the directory $1, if it has one by the name of a skeleton.
+main_of() {
+  for skeleton in my_raft.py my_raft.js my_raft.cpp my_raft.go MyRaft.java my_raft.sh; do
+    programs_in "$1" $skeleton
+  done | sed -n 1p
+}
+
+# Copies the submission $1 into the directory $2. Of a directory, the part with the topmost main
+# file counts, or else all of a lab in Go, or the part with its only .py file. Links inside a
+# submission are not followed.
 copy_submission() {
-  if [ -d "$1" ]; then
-    main=$(programs_in "$1" my_raft.py | sed -n 1p)
-    if [ -z "$main" ] && [ "$(programs_in "$1" '*.py' | wc -l)" -eq 1 ]; then
-      main=$(programs_in "$1" '*.py')
-    fi
-    case $main in "$1"/*.py) cp -RP "${main%/*}/." "$2" ;; *) return 1 ;; esac
-    [ "${main##*/}" = my_raft.py ] || cp -P "$main" "$2/my_raft.py"
-  else
-    case $1 in *.py) cp -P "$1" "$2/my_raft.py" ;; *) return 1 ;; esac
+  if [ ! -d "$1" ]; then
+    case $1 in
+      *.py | *.js | *.cpp | *.go) cp -P "$1" "$2/my_raft.${1##*.}" ;;
+      *.java) cp -P "$1" "$2/MyRaft.java" ;;
+      *) false ;;
+    esac
+    return
   fi
+  main=$(main_of "$1")
+  if [ -z "$main" ] && [ -n "$(programs_in "$1" '*.go')" ]; then
+    main=$1/.
+  elif [ -z "$main" ] && [ "$(programs_in "$1" '*.py' | wc -l)" -eq 1 ]; then
+    main=$(programs_in "$1" '*.py')
+  fi
+  case $main in "$1"/*) cp -RP "${main%/*}/." "$2" ;; *) return 1 ;; esac
+  case $main in */my_raft.py) ;; *.py) cp -P "$main" "$2/my_raft.py" ;; esac
 }
 
 # Moves the files that the flags name from $copy to $results.
@@ -48,7 +62,7 @@ keep_outputs() {
 grade() {
   chmod -R u+w,go=rX "$copy"
   rm -f "$copy/failure.yaml" "$copy/failure.txt"
-  (cd "$copy" && raftlab grade --fair --keep-going --json "$@" -- python3 my_raft.py) >"$report.new"
+  (cd "$copy" && raftlab grade --fair --keep-going --json "$@" -- .) >"$report.new"
   if [ $? -eq 2 ] && [ ! -s "$report.new" ]; then
     rm -rf "$copy" "$report.new"
     fail "the grader refused its flags; the earlier results are kept"
@@ -70,12 +84,11 @@ for submission in submissions/*; do
   name=${submission#submissions/}
   results=results/$name
   mkdir -p "$results" && copy=$(mktemp -d) || exit
-  (cd "$copy" && raftlab grade --new python >/dev/null && rm my_raft.py) || exit
   report=$results/report.json
   if copy_submission "$submission" "$copy"; then
     grade "$@"
   else
-    echo "grade-all.sh: $submission: expected a .py file, or a directory with my_raft.py" >&2
+    echo "grade-all.sh: $submission: expected a program as in docs/teaching.md" >&2
     echo '{"verdict":"no program found","points":0}' >"$report.new"
   fi
   rm -f "$results"/failure.*
@@ -84,8 +97,9 @@ for submission in submissions/*; do
   mv "$copy"/failure.* "$results" 2>/dev/null
   rm -rf "$copy"
   [ -s "$report" ] || echo '{"verdict":"no result","points":0}' >"$report"
+  if [ -d "$submission" ]; then name=${name%.py}; else name=${name%.*}; fi
   # Optional parts are extra credit, so that announcing one never lowers a student's percentage.
-  jq -r --arg name "${name%.py}" '
+  jq -r --arg name "$name" '
     ([.tests[]? | select(.part == "challenge" or .part == "paper")] | length) as $required
     | [$name, .verdict, .level, .points, if $required > 0 then $required else .maxPoints end,
        .failure.rule] | @csv' "$report"

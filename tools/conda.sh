@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# usage: conda.sh helm|control-plane|actionlint
+# usage: conda.sh helm|control-plane|actionlint|go
 # Installs these programs from conda-forge into build/, once, and prints their folder.
 # Exits with 77 if there is no conda.
 set -euo pipefail
@@ -12,7 +12,8 @@ case ${1:-} in
   helm) ;;
   control-plane) packages+=(kubernetes-server=1.34 kubernetes-client=1.34 etcd) ;;
   actionlint) packages=(actionlint=1.7) ;;
-  *) say "expected helm, control-plane or actionlint, not '$*'" && exit 2 ;;
+  go) packages=(go-nocgo=1.26) ;;
+  *) say "expected helm, control-plane, actionlint or go, not '$*'" && exit 2 ;;
 esac
 prefix=$root/build/$1/env
 lock "$1"

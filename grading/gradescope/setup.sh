@@ -9,6 +9,11 @@ cd /autograder/source
 mkdir -p raftlab
 tar -xzf raftlab-*.tar.gz -C raftlab --strip-components=1 --no-same-owner
 raftlab/bin/raftlab --version
+for archive in go*.linux-*.tar.gz; do # for labs of MIT 6.5840
+  [[ -f $archive ]] || continue
+  mkdir -p /opt/raftlab
+  tar -xzf "$archive" -C /opt/raftlab --no-same-owner
+done
 apt-get -q update
 DEBIAN_FRONTEND=noninteractive apt-get -q -y install --no-install-recommends "${packages[@]}"
 id raftlab-student &>/dev/null || useradd --system --shell /usr/sbin/nologin raftlab-student

@@ -60,6 +60,7 @@ std::string contradiction(const CLI::App& app) {
     groups.push_back({"--json", "--html", "--mermaid", "--shiviz", "--svg", "--details"});
   }
   if (app.get_name() == "grade") {
+    groups.push_back({"--watch", "--new", "--replay", "--topic"});
     for (const char* flag : {"--topic", "--seeds"}) groups.push_back({"--new", "--replay", flag});
     for (const char* flag : {"--html", "--junit", "--json", "--election-timeout", "--keep-going",
                              "--strict", "--time", "--user", "--gradescope", "--fair"}) {

@@ -142,6 +142,8 @@ More: docs/measure.md. Exit codes: 0 measured, 1 runs failed, 2 a bad file or fl
 inline constexpr const char* gradeExamples = R"(
   raftlab grade --new python                writes my_raft.py and raftlab.py
   raftlab grade -- python3 my_raft.py       all tests, and one failure
+  raftlab grade 6.5840                      a directory with the Go lab of MIT 6.5840
+  raftlab grade --watch split-vote -- python3 my_raft.py
   raftlab grade --topic challenge --seeds 1..100 -- ./my-raft
   raftlab grade --replay failure.yaml --html failure.html -- python3 my_raft.py
   raftlab grade --keep-going --junit results.xml -- node my_raft.js

@@ -13,8 +13,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::string_view failureFileHeader = "# Written by raftlab grade.\n";
-
 // Also true for a link that leads nowhere.
 bool isTaken(const fs::path& path) {
   std::error_code error;
@@ -63,14 +61,27 @@ bool outputIsFree(const std::string& path, std::string_view flag, const Options&
   return !input && canWrite(path, flag);
 }
 
-// What --new writes for a language, and how its user goes on.
-struct Kit {
-  std::string skeleton;
-  std::string module;  // empty: the skeleton contains it
-  std::vector<std::string> run;
-  std::string build = {};     // empty: there is nothing to build
-  std::string packages = {};  // the Debian packages that the build needs
-};
+std::string gradeCommandOf(const Kit& kit, const Options& options) {
+  std::vector<std::string> words = {options.invoked, "grade", "--"};
+  words.insert(words.end(), kit.run.begin(), kit.run.end());
+  return forShell(words);
+}
+
+std::string firstStepsText(const Kit& kit, bool wroteModule, const Options& options) {
+  std::string out = "Wrote " + kit.skeleton;
+  if (wroteModule) {
+    out += fmt::format(", and {} for it to {}", kit.module, kit.build.empty() ? "import" : "use");
+  }
+  out += ". ";
+  if (!kit.build.empty()) {
+    out += fmt::format("On Debian, it needs:\n  sudo apt-get install {}\n", kit.packages);
+    out += fmt::format("Build it, now and after each change:\n  {}\n", kit.build);
+  }
+  return out + fmt::format("Grade it, and it tells you what to write next:\n  {}\n",
+                           gradeCommandOf(kit, options));
+}
+
+}  // namespace
 
 Kit kitOf(std::string_view language) {
   if (language == "python") return {"my_raft.py", "raftlab.py", {"python3", "my_raft.py"}};
@@ -96,28 +107,6 @@ Kit kitOf(std::string_view language) {
           "javac -cp /usr/share/java/gson.jar -d classes MyRaft.java Raftlab.java",
           "default-jdk-headless libgoogle-gson-java"};
 }
-
-std::string gradeCommandOf(const Kit& kit, const Options& options) {
-  std::vector<std::string> words = {options.invoked, "grade", "--"};
-  words.insert(words.end(), kit.run.begin(), kit.run.end());
-  return forShell(words);
-}
-
-std::string firstStepsText(const Kit& kit, bool wroteModule, const Options& options) {
-  std::string out = "Wrote " + kit.skeleton;
-  if (wroteModule) {
-    out += fmt::format(", and {} for it to {}", kit.module, kit.build.empty() ? "import" : "use");
-  }
-  out += ". ";
-  if (!kit.build.empty()) {
-    out += fmt::format("On Debian, it needs:\n  sudo apt-get install {}\n", kit.packages);
-    out += fmt::format("Build it, now and after each change:\n  {}\n", kit.build);
-  }
-  return out + fmt::format("Grade it, and it tells you what to write next:\n  {}\n",
-                           gradeCommandOf(kit, options));
-}
-
-}  // namespace
 
 int writeSkeleton(const Options& options) {
   if (!options.command.empty()) {
@@ -166,16 +155,19 @@ bool outputsAreFree(const Options& options) {
   });
 }
 
-std::string writeFailureFile(std::string text, std::string_view ending, const Options& options) {
-  text.insert(0, failureFileHeader);
+std::string writeOwnFile(std::string text, std::string_view stem, std::string_view ending,
+                         const Options& options) {
+  const std::string_view header =
+      ending == ".html" ? "<!-- Written by raftlab grade. -->\n" : "# Written by raftlab grade.\n";
+  text.insert(0, header);
   for (std::uint64_t number = 1;; ++number) {
-    const std::string name = number == 1 ? fmt::format("failure{}", ending)
-                                         : fmt::format("failure-{}{}", number, ending);
+    const std::string name = number == 1 ? fmt::format("{}{}", stem, ending)
+                                         : fmt::format("{}-{}{}", stem, number, ending);
     const auto hasName = [&](const OutputFile& each) { return isSameFile(name, each.path); };
     if (std::ranges::any_of(outputFilesOf(options), hasName)) continue;
     std::error_code error;
     // A link leads to a file that somebody has put aside.
-    const bool isOurs = !fs::is_symlink(name, error) && fileBeginsWith(name, failureFileHeader);
+    const bool isOurs = !fs::is_symlink(name, error) && fileBeginsWith(name, header);
     if (isOurs || !isTaken(name)) return writeFile(name, text) ? name : "";
   }
 }

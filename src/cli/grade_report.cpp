@@ -152,7 +152,9 @@ std::string nextStepsSentence(const grade::Report& report, const Options& option
 // What a pass has shown, and what it has not. Only whole parts show something.
 std::string passText(const grade::Report& report, const Options& options) {
   const bool ranPaper = options.topic.empty() || options.topic == "paper";
-  if (!options.replay.empty() || (!ranPaper && options.topic != "challenge")) return {};
+  if (!options.replay.empty() || !options.watch.empty() ||
+      (!ranPaper && options.topic != "challenge"))
+    return {};
   std::string out;
   if (ranPaper) {
     out = boldParagraph(
@@ -184,7 +186,8 @@ std::string notesText(const Graded& graded, const Options& options) {
   return out;
 }
 
-std::string eventsText(const std::vector<grade::StoryLine>& events, const Options& options) {
+std::string eventsText(const std::vector<grade::StoryLine>& events, const Options& options,
+                       const std::string& heading = "The last events") {
   std::size_t times = 0;
   for (const grade::StoryLine& each : events)
     times = std::max(times, trace::text(each.time).size());
@@ -193,7 +196,7 @@ std::string eventsText(const std::vector<grade::StoryLine>& events, const Option
     out += hanging(fmt::format("  {:>{}}  ", trace::text(each.time), times), times + 4,
                    each.sentence, options);
   }
-  return out.empty() ? out : "\nThe last events:\n" + out;
+  return out.empty() ? out : "\n" + heading + ":\n" + out;
 }
 
 }  // namespace
@@ -250,7 +253,8 @@ std::string feedbackText(const Graded& graded) {
 
 std::string reportText(const Graded& graded, const Options& options) {
   const grade::Report& report = graded.report;
-  std::string out = levelText(report, options) + "\n" + testsText(report, options) + "\n";
+  std::string out = levelText(report, options) + "\n" + testsText(report, options);
+  out += eventsText(graded.story, options, "One run") + "\n";
   out += notesText(graded, options) + tallyText(graded, options) + challengeText(report, options);
   out += paragraph(strictSentence(graded), options);
   if (gradeOf(graded) == Grade::Passed) out += passText(report, options);

@@ -16,6 +16,7 @@ namespace raft::cli {
 namespace {
 
 constexpr std::size_t eventsPerFailure = 10;
+constexpr std::size_t eventsPerStory = 200;
 
 // The user that --user names. Prints why the program cannot run as that user, and returns none.
 std::optional<grade::User> userToRunAs(const std::string& name) {
@@ -45,14 +46,15 @@ void noteTimeLimit(grade::Report& report, Duration limit) {
 grade::Options graderOptions(const Options& options, Progress& progress) {
   const Seeds seeds = seedsToGrade(options);
   grade::Options out = {.command = options.command,
-                        .topic = options.topic,
+                        .topic = options.watch.empty() ? options.topic : options.watch,
                         .firstSeed = seeds.first,
                         .lastSeed = seeds.last,
                         .threads = history::cores(),
                         .stop = interrupted,
                         .keepGoing = options.keepGoing,
                         .strict = options.strict,
-                        .fair = options.fair};
+                        .fair = options.fair,
+                        .keepsPassedRun = !options.watch.empty()};
   if (options.electionTimeout) out.longestTimeout = options.electionTimeout->most;
   if (options.time) {
     using Clock = std::chrono::steady_clock;
@@ -66,16 +68,39 @@ grade::Options graderOptions(const Options& options, Progress& progress) {
   return out;
 }
 
+// If the program is a directory, it builds that first, and sets `remarks`.
+grade::Replayed buildAndRun(grade::Options grader, const std::optional<std::string>& replayed,
+                            Progress& progress, std::vector<std::string>& remarks) {
+  std::optional<grade::TempFolder> scratch;
+  std::error_code isMissing;
+  if (grader.command.size() == 1 && std::filesystem::is_directory(grader.command[0], isMissing)) {
+    grade::Options builder = grader;
+    builder.stop = [&] {
+      progress.say("building; the first time, that may take a minute");
+      return grader.stop();
+    };
+    Built built = buildDirectory(grader.command[0], scratch.emplace(grader.user), builder);
+    if (interrupted()) return {.report = {.interrupted = true}};
+    if (built.failure) return {.report = {.cannotStart = built.failure}};
+    grader.command = std::move(built.command);
+    grader.fair &= !built.isLab;  // the adapter decides what a lab reports
+    remarks = std::move(built.remarks);
+  }
+  if (replayed) return grade::replay(grader, *replayed);
+  grade::Replayed out = {.report = grade::grade(grader)};
+  out.record = std::exchange(out.report.passedRun, {});
+  return out;
+}
+
 // Runs the tests, or plays `replayed`.
 grade::Replayed runGrader(const Options& options, const std::optional<std::string>& replayed,
-                          std::optional<grade::User> user) {
+                          std::optional<grade::User> user, std::vector<std::string>& remarks) {
   Progress progress;
   grade::Options grader = graderOptions(options, progress);
   grader.user = user;
   grade::Replayed out;
   try {
-    out = replayed ? grade::replay(grader, *replayed)
-                   : grade::Replayed{.report = grade::grade(grader)};
+    out = buildAndRun(grader, replayed, progress, remarks);
   } catch (const std::system_error& error) {
     if (error.code() == std::errc::resource_unavailable_try_again) throw;  // catchLackOfMemory()
     out.report.cannotStart = {
@@ -114,8 +139,9 @@ void explainFailure(const grade::Failure& failure, Graded& graded, const Options
     return;
   }
   const bool repeats = !failure.scenario.empty();
-  graded.file = repeats ? writeFailureFile(failure.scenario, ".yaml", options)
-                        : writeFailureFile(grade::transcriptOf(failure.record), ".txt", options);
+  graded.file = repeats
+                    ? writeOwnFile(failure.scenario, "failure", ".yaml", options)
+                    : writeOwnFile(grade::transcriptOf(failure.record), "failure", ".txt", options);
   if (graded.file.empty()) {
     graded.fileNotes.emplace_back("The failure cannot be written into the current directory.");
   }
@@ -134,9 +160,13 @@ bool writeGradedPage(Graded& graded, const grade::Record& replayed, const std::s
                      const Options& options) {
   const grade::Report& report = graded.report;
   const std::optional<grade::Failure>& failure = report.failure;
+  // A failure that does not repeat can get its page only now.
+  const bool isDue =
+      failure ? failure->scenario.empty() || !options.watch.empty() : !graded.story.empty();
+  if (report.cannotStart || (options.html.empty() && !isDue)) return true;
   if (!failure && replayed.events.empty()) {
-    graded.fileNotes.push_back(
-        fmt::format("{} is not written: there is no failed run to show.", options.html));
+    graded.fileNotes.push_back(fmt::format(
+        "{} is not written: there is no failed run to show. Try --watch election.", options.html));
     return true;
   }
   const auto test = failure
@@ -145,8 +175,13 @@ bool writeGradedPage(Graded& graded, const grade::Record& replayed, const std::s
   const std::string title = test == report.tests.end() ? options.replay : test->title;
   const std::string page = failure ? grade::pageOf(failure->record, title, failure->scenario)
                                    : grade::pageOf(replayed, title, text);
-  if (!writeFile(options.html, page, "--html: ")) return false;
-  graded.fileNotes.push_back(fmt::format("To watch the run, open {} in a browser.", options.html));
+  if (!options.html.empty() && !writeFile(options.html, page, "--html: ")) return false;
+  const std::string file =
+      !options.html.empty()
+          ? options.html
+          : writeOwnFile(page, failure ? "failure" : options.watch, ".html", options);
+  if (!file.empty())
+    graded.fileNotes.push_back(fmt::format("To watch the run, open {} in a browser.", file));
   return true;
 }
 
@@ -223,17 +258,19 @@ int grade(const Options& options) {
     text = readFile(options.replay, mostOfAScenario);
     if (!text) return exitBadInput;
   }
-  grade::Replayed ran = runGrader(options, text, user);
+  Graded graded = {.strict = options.strict, .fair = options.fair};
+  grade::Replayed ran = runGrader(options, text, user, graded.fileNotes);
   if (!ran.mistakes.empty()) {
     printError(mistakesText(options.replay, text.value_or(""), ran.mistakes));
     return exitBadInput;
   }
   // The files come first: a closed pipe ends the program when it prints.
-  Graded graded = {.report = std::move(ran.report), .strict = options.strict, .fair = options.fair};
+  graded.report = std::move(ran.report);
   const grade::Report& report = graded.report;
   if (report.failure) explainFailure(*report.failure, graded, options);
-  bool written = options.html.empty() || report.cannotStart ||
-                 writeGradedPage(graded, ran.record, text.value_or(""), options);
+  if (!options.watch.empty() && !report.failure && !ran.record.events.empty())
+    graded.story = grade::lastEvents(ran.record, eventsPerStory);
+  bool written = writeGradedPage(graded, ran.record, text.value_or(""), options);
   written = writeResultFiles(graded, options) && written;
   if (options.json) {
     print(gradedAsJson(graded, options));

@@ -7,6 +7,7 @@
 
 #include "cli/options.h"
 #include "grade/grade.h"
+#include "grade/process/temp_folder.h"
 #include "grade/story/story.h"
 
 namespace raft::cli {
@@ -15,11 +16,12 @@ struct Graded {
   grade::Report report = {};
   bool strict = false;                      // a note of the report fails
   bool fair = false;                        // Options::fair
-  std::vector<std::string> fileNotes = {};  // about the files of this command, not the program
+  std::vector<std::string> fileNotes = {};  // about files and the build; --strict allows them
   // The next three belong to the report's failure, and are empty without one.
   std::vector<grade::StoryLine> events = {};
   std::string file = {};    // the failure's scenario or transcript; empty if not written
   std::string repeat = {};  // a command for a shell
+  std::vector<grade::StoryLine> story = {};  // of a passing run, for --watch
 };
 
 enum class Grade : std::uint8_t { Passed, Failed, CannotStart, Inconclusive, Interrupted };
@@ -34,13 +36,39 @@ Seeds seedsToGrade(const Options& options);
 
 // grade_files.cpp
 
+// What --new writes for a language, and how its user goes on.
+struct Kit {
+  std::string skeleton;
+  std::string module;  // empty: the skeleton contains it
+  std::vector<std::string> run;
+  std::string build = {};     // empty: there is nothing to build
+  std::string packages = {};  // the Debian packages that the build needs
+};
+
+Kit kitOf(std::string_view language);
+
 // Writes the skeleton for Options::language into the current folder. Returns the exit code.
 int writeSkeleton(const Options& options);
 // Whether the files that the flags name can be written, and are no inputs. Prints why not.
 bool outputsAreFree(const Options& options);
-// Writes "failure" + `ending` into the current folder, or "failure-2" and so on if that file is not
+// Writes `stem` + `ending` into the current folder, or "STEM-2" and so on if that file is not
 // the grader's. Returns the name, or prints the reason and returns an empty one.
-std::string writeFailureFile(std::string text, std::string_view ending, const Options& options);
+std::string writeOwnFile(std::string text, std::string_view stem, std::string_view ending,
+                         const Options& options);
+
+// grade_build.cpp
+
+// The program that a directory contains.
+struct Built {
+  std::optional<grade::Finding> failure = {};  // if it is set, nothing else is
+  std::vector<std::string> command = {};
+  bool isLab = false;                     // of MIT 6.5840
+  std::vector<std::string> remarks = {};  // what the adapter has found out
+};
+// Builds it in `scratch`, as the user of `grader`. It only reads the directory. Throws
+// std::system_error.
+Built buildDirectory(const std::filesystem::path& directory, const grade::TempFolder& scratch,
+                     const grade::Options& grader);
 
 // grade_report.cpp
 

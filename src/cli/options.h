@@ -62,6 +62,7 @@ struct Options {
   std::vector<std::string> command = {};  // the program to grade, and its arguments
   std::string language = {};              // of a new program; empty: none is wanted
   std::string topic = {};                 // one of grade::topics(); empty: all tests
+  std::string watch = {};                 // the test to run and show; empty: none
   std::string replay = {};                // the file of a failure; empty: the tests run
   std::string junit = {};                 // a file for the results; empty: none
   std::string gradescope = {};            // a file for Gradescope's results; empty: none

@@ -143,12 +143,17 @@ void addMeasure(CLI::App& measure, Options& options) {
 
 void addGrade(CLI::App& grade, Options& options) {
   // For the help alone: takeProgram() reads these words.
-  addOption(grade, "program", "PROGRAM", options.command,
-            "After --: your program and its arguments");
+  addOption(
+      grade, "program", "PROGRAM", options.command,
+      "After --: your program and its arguments. Or a directory, such as a lab of MIT 6.5840");
   addChoice(grade, "--new", "LANGUAGE", options.language, languages,
             "Write starter code here: python, javascript, cpp, go or java");
   addChoice(grade, "--topic", "WORD", options.topic, gradeTopics(),
             "Run one test, or one part: challenge, paper, snapshots or clients");
+  Choices<std::string> tests;
+  for (const std::string& name : grade::testNames()) tests.emplace_back(name, name);
+  addChoice(grade, "--watch", "TEST", options.watch, tests,
+            "Run one test, and show it as a story and a page even if it passes");
   const std::string seeds =
       fmt::format("Run each test with these seeds (default: 1..{})", grade::defaultSeeds);
   addSeeds(grade, options, seeds.c_str());

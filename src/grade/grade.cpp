@@ -250,6 +250,11 @@ class Grader {
     return assumesOrder ? "The program assumes ordered links." : "";
   }
 
+  void keepIfWanted(const TestResult& soFar, const TrialResult& played) {
+    if (options_.keepsPassedRun && soFar.tookEffect == 0 && !played.record.finding)
+      report_.passedRun = played.record;
+  }
+
   void run(const TestCase& test, TestResult& result) {
     const std::uint64_t before = std::exchange(runsDone_, runsDone_ + runsOf(test));
     result.note = whySkipped(test);
@@ -282,6 +287,7 @@ class Grader {
       if (const auto* thrown = std::get_if<std::exception_ptr>(&done)) error = *thrown;
       if (isEnough()) return;
       TrialResult& played = std::get<TrialResult>(done);
+      keepIfWanted(result, played);
       countRun(result, played);
       takeNotes(played);
       if (withheld.empty()) withheld = withheldBy(played);
@@ -311,9 +317,15 @@ class Grader {
 }  // namespace
 
 std::vector<std::string> topics() {
-  std::vector<std::string> words = {"challenge", "paper", "snapshots", "clients"};
-  for (const TestCase& test : allTests()) words.emplace_back(test.name);
+  std::vector<std::string> words = testNames();
+  words.insert(words.begin(), {"challenge", "paper", "snapshots", "clients"});
   return words;
+}
+
+std::vector<std::string> testNames() {
+  std::vector<std::string> names;
+  for (const TestCase& test : allTests()) names.emplace_back(test.name);
+  return names;
 }
 
 Report grade(const Options& options) { return Grader(options).grade(); }

@@ -16,6 +16,7 @@ inline constexpr std::uint64_t defaultSeeds = 12;
 
 // The words for Options::topic: the parts, such as "challenge", then the name of each test.
 std::vector<std::string> topics();
+std::vector<std::string> testNames();
 
 struct Options {
   std::vector<std::string> command = {};  // the program and its arguments
@@ -34,6 +35,7 @@ struct Options {
   // Reporting less earns no more: a test passes only with the whole state, and no other optional
   // report or assumption changes its rules.
   bool fair = false;
+  bool keepsPassedRun = false;  // see Report::passedRun
 };
 
 enum class Outcome : std::uint8_t {
@@ -76,6 +78,9 @@ struct Report {
   std::vector<std::string> notes = {};  // sentences, such as that two runs of one seed differ
   bool testsEnded = false;              // an interruption, if any, cut only the shrinking short
   std::string lastTest = {};            // the last test that began
+  // With Options::keepsPassedRun: the first run that passed, if possible one whose fault took
+  // effect.
+  Record passedRun = {};
 };
 
 // Runs the tests. Throws std::system_error if the system gives no temporary folder or thread.

@@ -191,7 +191,12 @@ Result<std::uint64_t> MemoryFolder::resizeReserve(const SizeFor& sizeFor) {
   const std::uint64_t size = found == names_.end() ? 0 : found->second->cached.size();
   const std::uint64_t room = capacity_ - std::min(capacity_, usedBytes());
   const std::uint64_t resized = std::min(sizeFor(size), size + room);
-  if (resized != size) put(reserveFileName, std::string(resized, '\0'));
+  if (found != names_.end() && found->second->durable.size() == size) {
+    found->second->cached.resize(resized);  // a new copy for each step would take seconds
+    found->second->durable.resize(resized);
+  } else if (resized != size) {
+    put(reserveFileName, std::string(resized, '\0'));
+  }
   return resized;
 }
 

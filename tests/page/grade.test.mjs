@@ -56,6 +56,15 @@ test("it opens at the broken rule, and its events lead back", async () => {
   await page.close();
 });
 
+test("all servers of a failure are on a laptop's screen", async () => {
+  const { page } = await mistake("27");
+  await page.setViewportSize({ width: 1366, height: 700 });
+  await drawn(page);
+  const ring = await page.locator(".rg").boundingBox();
+  assert.ok(ring.y + ring.height <= 700, JSON.stringify(ring));
+  await page.close();
+});
+
 test("a program without state has applied commands, but no roles", async () => {
   const { page } = await mistake("28", "--level", "1");
   await page.getByRole("heading", { name: "Applied commands" }).waitFor();

@@ -30,6 +30,7 @@ nav:
       - Learn and teach Raft:
           - lab.md
           - grading.md
+          - mit.md
           - teaching.md
       - Find bugs and measure:
           - hunting.md
@@ -72,6 +73,7 @@ nav:
           - trace.md
           - reference/lab.md
           - reference/grading.md
+          - reference/mit.md
           - grading-protocol.md
       - Find bugs and measure:
           - reference/hunting.md

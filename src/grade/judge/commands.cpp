@@ -124,6 +124,10 @@ void Judge::trackAppended(const Step& step) {
   const bool forwards = std::ranges::any_of(
       step.sent, [&](std::uint64_t id) { return record_.messages[id].to == step.server; });
   if (!appendsOne || forwards || step.before.role != RoleName::Leader) return;
+  // A leader that keeps its role through a crash may have lost an entry that it had not sent.
+  std::erase_if(appended_, [&](const Appended& each) {
+    return each.index == log->size() && each.term == log->back();
+  });
   if (step.answer.text.contains(text::inQuotes(command))) {
     appended_.push_back({command, log->size(), log->back()});
   }

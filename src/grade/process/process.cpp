@@ -260,6 +260,7 @@ class PipedProcess final : public Process {
                                : fmt::format("ended with exit code {}", WEXITSTATUS(status));
     if (!hasAnswered_) sentence += " before its first `done`";
     if (status == 0) sentence += "; it must read and answer lines until its input ends";
+    if (!step.answer.abortCause.empty()) sentence = step.answer.abortCause;
     return {hasAnswered_ ? ProcessError::Kind::Exited : ProcessError::Kind::CannotStart, sentence};
   }
 

@@ -351,6 +351,10 @@ std::optional<std::string> readTypedLine(const JsonMembers& line, Dialect dialec
   if (type == "applied") return readAppliedLine(line, answer);
   if (type == "reply") return readReplyLine(line, answer);
   if (type == "ready") return readReadyLine(line, answer);
+  if (type == "abort" && line["cause"].isString()) {
+    answer.abortCause = line["cause"].string().substr(0, maxPrintedLineBytes);
+    return "";
+  }
   if (type == "restored" && dialect.parts.snapshots) return readRestoredLine(line, answer);
   return std::nullopt;
 }

@@ -132,6 +132,7 @@ struct Answer {
   // Debug output from both streams. It may contain any bytes; long lines are cut.
   std::vector<std::string> printed = {};
   bool done = false;
+  std::string abortCause = {};  // why the program is about to exit, without its subject
 };
 
 // Adds a line of debug output within the limits, and marks where it cuts. Skips an empty line.

@@ -85,6 +85,7 @@ std::string bodyText(std::string_view body, std::string_view name, std::uint32_t
   if (!body.starts_with('{')) return excerpt(body, maxColumns);
   std::string out;
   for (const std::string& member : membersOf(body.substr(0, std::size_t{16} * maxColumns))) {
+    if (member.starts_with("_rpc ")) continue;  // an adapter's own
     const auto names = [&](const char* key) { return member == fmt::format("{} {}", key, name); };
     if (std::ranges::none_of(typeKeys, names)) out += (out.empty() ? "" : ", ") + member;
   }

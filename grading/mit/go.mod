@@ -1,0 +1,3 @@
+module raftlab/mit
+
+go 1.25

@@ -1,0 +1,114 @@
+package main
+
+import (
+	"go/ast"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Since 2025 a Raft imports the course's tester for its Persister, and the tester imports modules
+// from the network. So of the tester's files, the copy has only the declarations that the Raft
+// reaches.
+const testerFolder = "tester1"
+
+type source struct {
+	name, text string
+	file       *ast.File
+	dropped    []ast.Node
+}
+
+func (s *source) isOfTester() bool {
+	return filepath.Base(filepath.Dir(s.name)) == testerFolder ||
+		slices.Contains([]string{"test.go", "server.go", "proxy.go"}, filepath.Base(s.name))
+}
+
+// namesOf returns the names that make a declaration needed. A method goes with its type.
+func namesOf(declaration ast.Decl) (names []string) {
+	ast.Inspect(declaration, func(node ast.Node) bool {
+		switch node := node.(type) {
+		case *ast.FuncDecl:
+			if node.Recv != nil {
+				names = append(names, receiverOf(node))
+			} else {
+				names = append(names, node.Name.Name)
+			}
+		case *ast.TypeSpec:
+			names = append(names, node.Name.Name)
+		case *ast.ValueSpec:
+			for _, each := range node.Names {
+				names = append(names, each.Name)
+			}
+		}
+		_, isGroup := node.(*ast.GenDecl)
+		return isGroup
+	})
+	return names
+}
+
+// inspect is ast.Inspect without what is dropped.
+func (s *source) inspect(top ast.Node, visit func(ast.Node)) {
+	ast.Inspect(top, func(node ast.Node) bool {
+		isKept := !slices.Contains(s.dropped, node)
+		if isKept {
+			visit(node)
+		}
+		return isKept
+	})
+}
+
+func (s *source) addUsedNames(used map[string]bool) {
+	for _, declaration := range s.file.Decls {
+		s.inspect(declaration, func(node ast.Node) {
+			if name, isName := node.(*ast.Ident); isName && name.Name != "_" {
+				used[name.Name] = true
+			}
+		})
+	}
+}
+
+// dropUnused keeps the declarations of these names. Annotations need a running tester, so they do
+// nothing.
+func (s *source) dropUnused(used map[string]bool) {
+	s.dropped = nil
+	for _, declaration := range s.file.Decls {
+		names := namesOf(declaration)
+		function, isFunction := declaration.(*ast.FuncDecl)
+		if len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return used[name] }) {
+			s.dropped = append(s.dropped, declaration)
+		} else if isFunction && strings.HasPrefix(names[0], "Annotate") && function.Type.Results == nil {
+			for _, statement := range function.Body.List {
+				s.dropped = append(s.dropped, statement)
+			}
+		}
+	}
+}
+
+// dropTester takes one package, and the names in it that other packages use.
+func dropTester(sources []*source, used map[string]bool) {
+	for count := -1; count != len(used); {
+		count = len(used)
+		for _, each := range sources {
+			if each.isOfTester() {
+				each.dropUnused(used)
+			}
+			each.addUsedNames(used)
+		}
+	}
+}
+
+func (s *source) usesPackage(name string) (uses bool) {
+	s.inspect(s.file, func(node ast.Node) {
+		if selector, selects := node.(*ast.SelectorExpr); selects {
+			from, isName := selector.X.(*ast.Ident)
+			uses = uses || isName && from.Name == name && from.Obj == nil
+		}
+	})
+	return uses
+}
+
+// The course's folders tester1 and models1 hold the packages tester and models.
+func packageNameOf(imported string) string {
+	return strings.TrimSuffix(path.Base(strings.TrimSuffix(imported, "/v2")), "1")
+}
