@@ -14,16 +14,20 @@ programs_in() {
     awk -F/ '{ print NF, $0 }' | sort -n | sed 's/^[0-9]* //'
 }
 
-# Prints the main file of the directory $1, if it has one by the name of a skeleton.
-main_of() {
-  for skeleton in my_raft.py my_raft.js my_raft.cpp my_raft.go MyRaft.java my_raft.sh; do
-    programs_in "$1" $skeleton
-  done | sed -n 1p
+# Lists what may be the main file of the directory $1, the likeliest first. A lab counts as a whole.
+mains_of() {
+  only=$(programs_in "$1" '*.py')
+  [ "$(programs_in "$1" '*.py' | wc -l)" -eq 1 ] || only=
+  programs_in "$1" my_raft.sh
+  programs_in "$1" my_raft.py
+  [ ! -f "$only" ] || grep -l raftlab "$only"
+  for skeleton in my_raft.js my_raft.cpp my_raft.go MyRaft.java; do programs_in "$1" $skeleton; done
+  if grep -rqs --include='*.go' '^func Make(' "$1/"; then echo "$1/."; fi
+  printf '%s\n' "$only"
 }
 
-# Copies the submission $1 into the directory $2. Of a directory, the part with the topmost main
-# file counts, or else all of a lab in Go, or the part with its only .py file. Links inside a
-# submission are not followed.
+# Copies the submission $1 into the directory $2. Of a directory, the part with the main file counts.
+# Links inside a submission are not followed.
 copy_submission() {
   if [ ! -d "$1" ]; then
     case $1 in
@@ -33,12 +37,7 @@ copy_submission() {
     esac
     return
   fi
-  main=$(main_of "$1")
-  if [ -z "$main" ] && [ -n "$(programs_in "$1" '*.go')" ]; then
-    main=$1/.
-  elif [ -z "$main" ] && [ "$(programs_in "$1" '*.py' | wc -l)" -eq 1 ]; then
-    main=$(programs_in "$1" '*.py')
-  fi
+  main=$(mains_of "$1" | sed -n 1p)
   case $main in "$1"/*) cp -RP "${main%/*}/." "$2" ;; *) return 1 ;; esac
   case $main in */my_raft.py) ;; *.py) cp -P "$main" "$2/my_raft.py" ;; esac
 }
@@ -97,7 +96,7 @@ for submission in submissions/*; do
   mv "$copy"/failure.* "$results" 2>/dev/null
   rm -rf "$copy"
   [ -s "$report" ] || echo '{"verdict":"no result","points":0}' >"$report"
-  if [ -d "$submission" ]; then name=${name%.py}; else name=${name%.*}; fi
+  case $name in *.py | *.js | *.cpp | *.go | *.java) name=${name%.*} ;; esac
   # Optional parts are extra credit, so that announcing one never lowers a student's percentage.
   jq -r --arg name "$name" '
     ([.tests[]? | select(.part == "challenge" or .part == "paper")] | length) as $required

@@ -22,5 +22,6 @@ cd module
 go build -mod=mod -overlay ../overlay.json -ldflags=-w -o ../program ./raftlab/main
 cd ..
 # A bug may end the probe early. The tests then name it.
-./program probe >/dev/null 2>&1 || true
+limit=$(command -v timeout) || true
+${limit:+"$limit" 60} ./program probe >/dev/null 2>&1 || true
 ./program describe

@@ -23,8 +23,9 @@ bool hasGoSource(const fs::path& directory) {
   const auto options = fs::directory_options::skip_permission_denied;
   for (fs::recursive_directory_iterator each(directory, options, error), end; each != end;
        each.increment(error)) {
-    if (each->path().extension() == ".go") return true;
-    if (each.depth() == 4) each.disable_recursion_pending();
+    if (each->path().extension() == ".go" && each->path().filename() != kitOf("go").module)
+      return true;
+    if (each.depth() == 8) each.disable_recursion_pending();
   }
   return false;
 }

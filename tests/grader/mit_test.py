@@ -66,7 +66,8 @@ class Mistakes(LabTest):
     def check(self, test, words, *edits):
         report = self.grade("--topic", test, raft=edited(*edits))
         failure = report["failure"] or report["cannotStart"]
-        self.assertIn(words, f"{failure.get('rule')} {failure['sentence']} {failure['advice']}")
+        said = [failure.get(key) for key in ("rule", "sentence", "advice")]
+        self.assertIn(words, str([said, [note for note in report["notes"] if "capital" in note]]))
         self.assertEqual(failure.get("file", "failure.yaml"), "failure.yaml")  # so it repeats
 
     def test_a_failure_that_does_not_repeat_has_its_page(self):

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"encoding/gob"
 	"encoding/json"
+	"fmt"
 	"reflect"
+	"slices"
 )
 
 // As in labrpc, values travel as gob: labs rely on its rules, such as that an empty slice arrives
@@ -24,7 +26,20 @@ func decode(encoded []byte, into any) {
 	}
 }
 
-// checkExported ends the server if gob would drop a value.
+// Perhaps only its sender needs a lower-case field, so it fails nothing.
+var (
+	lostFields  []string
+	onFieldLost = func(warning string) { fmt.Println(warning) }
+)
+
+func noteLost(name string) {
+	if !slices.Contains(lostFields, name) {
+		lostFields = append(lostFields, name)
+		onFieldLost("The RPC field " + name + " never arrives: begin its name with a capital.")
+	}
+}
+
+// checkExported notes the values that gob would drop.
 func checkExported(value reflect.Value, depth int) {
 	if depth == 0 {
 		return
@@ -41,8 +56,7 @@ func checkExported(value reflect.Value, depth int) {
 			if field := value.Field(i); field.CanInterface() {
 				checkExported(field, depth-1)
 			} else if !field.IsZero() && !encodesItself(value.Type()) {
-				abort("sends the field %s.%s, which never arrives; begin its name with a capital",
-					value.Type().Name(), value.Type().Field(i).Name)
+				noteLost(value.Type().Name() + "." + value.Type().Field(i).Name)
 			}
 		}
 	}

@@ -110,12 +110,10 @@ func (e *evidence) conclude(p *profile) {
 			p.Candidate = candidate.texts[p.Role.Name]
 		}
 		p.VotedFor = e.find(`voted?_?(for|to)?$`, func(f field, o observation) bool {
-			return o.role != "candidate" || o.number(f) == o.me
+			// A deposed leader has not voted in the new term.
+			isOwn := o.number(f) == o.me
+			return (o.role != "candidate" || isOwn) && (o.role != "deposed" || !isOwn)
 		})
-		// Such a vote outlives its term.
-		if e.find(`vot[^.]*term|term[^.]*vot`, func(field, observation) bool { return true }) != nil {
-			p.VotedFor = nil
-		}
 	}
 	if !e.hasConflict {
 		return

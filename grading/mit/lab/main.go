@@ -14,6 +14,7 @@ import (
 	"reflect"
 	"runtime"
 	"runtime/debug"
+	"strings"
 	"testing"
 	"testing/synctest"
 )
@@ -51,7 +52,8 @@ func Main(labsMake any, seed *uint64, goroutine func() uint64) {
 		case "probe":
 			probe()
 		case "describe":
-			fmt.Fprintln(grader, loadProfile().describe())
+			found := loadProfile()
+			fmt.Fprintf(grader, "%s\n%s\n", found.describe(), strings.Join(found.Warnings, "\n"))
 		default:
 			serve(seed)
 		}

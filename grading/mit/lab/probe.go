@@ -25,6 +25,10 @@ func probe() {
 	c := &probeCluster{profile: loadProfile(), isCut: [3]bool{true, true, true},
 		delay: 50 * time.Millisecond}
 	Call = c.call
+	onFieldLost = func(warning string) {
+		c.profile.Warnings = append(c.profile.Warnings, warning)
+		c.profile.save()
+	}
 	for i := range c.servers {
 		c.servers[i] = &server{onApplied: func(int, any) {}, onRestored: func() {}}
 		c.servers[i].start(i, len(c.servers), disk{})
@@ -186,6 +190,9 @@ func (c *probeCluster) overwrite() {
 	c.commit(2)
 	c.isCut[old] = false
 	c.observeAll()
+	if c.leader() != old {
+		c.observe(old, "deposed", nil)
+	}
 	c.evidence.hasConflict = true
 }
 

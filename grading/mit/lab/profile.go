@@ -16,6 +16,7 @@ type profile struct {
 	AwaitsReplies bool     // a leader sends a follower nothing while a call to it is open
 	OnlyElects    bool
 	Snapshots     bool
+	Warnings      []string
 
 	Role, VotedFor, Commit *field
 	Candidate              string // the role's value

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"go/build"
 	"go/parser"
 	"go/token"
 	"io/fs"
@@ -26,7 +27,7 @@ func sourcesIn(folder string) (files []string) {
 	for _, entry := range entries {
 		name := entry.Name()
 		isSource := strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go")
-		if isSource && !isIgnored(name) && !entry.IsDir() {
+		if isBuilt, _ := build.Default.MatchFile(folder, name); isSource && isBuilt {
 			files = append(files, filepath.Join(folder, name))
 		}
 	}
@@ -39,7 +40,7 @@ func findRaft(top string) string {
 	hasMake := func(file string) bool { return makeFunction.MatchString(read(file)) }
 	check(filepath.WalkDir(top, func(folder string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.IsDir() {
-			return err
+			return nil // an unreadable directory may belong to another lab
 		}
 		if folder != top && isIgnored(entry.Name()) {
 			return fs.SkipDir
