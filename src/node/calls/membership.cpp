@@ -165,6 +165,15 @@ std::optional<ChangeConfiguration> requestedPromotion(const ClusterView& view, S
   return ChangeConfiguration{.voters = ServerSet{learner}};
 }
 
+void abandonLostPromotion(Server& server, const Links& links, Time now) {
+  Leader* leader = server.as<Leader>();
+  if (!leader || !leader->beyond.catchUp) return;
+  for (auto& newcomer : leader->beyond.catchUp->newcomers) {
+    if (server.configuration.learners.contains(newcomer.id) && links.to(newcomer.id) == 0)
+      newcomer.heardAt = now - server.settings.beyond.catchUpPatience;
+  }
+}
+
 std::optional<machine::FinishRemoval> nextFinishedRemoval(const ClusterView& view) {
   if (!mayReconfigure(view)) return std::nullopt;
   for (const MemberRecord& member : view.table) {

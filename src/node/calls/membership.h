@@ -97,4 +97,8 @@ class AdminRequests {
   std::vector<AdminRequest> requests_ = {};
 };
 
+// Lets a leader give up promoting a learner whose connection is lost, since all other changes wait
+// for that. The learner is promoted anew if it returns.
+void abandonLostPromotion(Server& server, const Links& links, Time now);
+
 }  // namespace raft::node

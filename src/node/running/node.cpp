@@ -313,6 +313,7 @@ void RunningNode::reconcileMembers() {
   if (isTableCurrent) mergeTable(roster_, table_, links_.connected());
   if (isTableCurrent || !server_.isLeader())
     guard_.identity.compareWith(isTableCurrent ? &table_ : nullptr);
+  abandonLostPromotion(server_, links_, host_.now());
   const ServerSet mayLeave = removals_.tick(view(), forwarder_);
   if (const auto change = nextConfigurationChange(view(), mayLeave)) step(*change);
   forwardCalls();  // that step may have changed the route

@@ -68,6 +68,9 @@ void Excuses::beforeStart(SimulatedMember& member) {
     std::erase_if(damaged_,
                   [&](const auto& it) { return it.starts_with(member.folder.pathOf("")); });
   }
+  // A power cut may have brought a removed one back.
+  for (const std::string& name : member.folder.flippedFiles())
+    damaged_.insert(member.folder.pathOf(name));
   if (member.folder.flippedFiles().empty() && timeline_.oneIn(4) && looksDamaged(member))
     timeline_.fail("an inspection finds damage in the undamaged folder of " + member.name());
 }

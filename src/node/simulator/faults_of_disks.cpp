@@ -49,7 +49,8 @@ void Nemesis::shrinkDisk() {
 
 void Nemesis::useUpInodes() {
   SimulatedMember& member = victim();
-  member.folder.setCapacity(1 << 30, member.folder.files().size() + timeline_.random.below(2));
+  member.folder.setCapacity(member.folder.usedBytes() + (4 << 20),
+                            member.folder.files().size() + timeline_.random.below(2));
   endDiskFaultLater(member, " runs out of inodes");
 }
 

@@ -214,7 +214,7 @@ bool Operator::tryToRecover(Volume& volume, bool mustRetire) {
   volume.lineage.entries = {StoredEntry{}};
   volume.lineage.promises = {};
   volume.lineage.lastStep = 0;
-  volume.lineage.lacksFile = false;
+  volume.lineage.lacksFile = volume.lineage.lacksFirstStore = false;
   return true;
 }
 
@@ -291,6 +291,7 @@ void Operator::deleteFile(Volume& volume) {
   timeline_.note(words(volume.member.name(), " loses ", name));
   volume.member.folder.erase(name);
   volume.lineage.lacksFile = true;
+  volume.lineage.lacksFirstStore |= name.starts_with(fileName(FileKind::StoreFirst));
   swarm_.causes.onDamage(volume.member);
   ++timeline_.counters["files deleted"];
 }

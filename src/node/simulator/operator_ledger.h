@@ -46,8 +46,9 @@ struct Lineage {
   std::uint64_t lastStep = 0;  // the ledger numbers all steps of a run
   // The operator has chosen its member's id: it is a copy, or began with Settings::cluster.
   bool hasGivenId = false;
-  bool isCopied = false;        // it is a copy, or has one
-  bool lacksFile = false;       // the operator has deleted one
+  bool isCopied = false;   // it is a copy, or has one
+  bool lacksFile = false;  // the operator has deleted one
+  bool lacksFirstStore = false;
   std::uint64_t directory = 0;  // each empty start and each placed copy gets a new number
   std::optional<std::size_t> lastProcess = {};  // the judge numbers all processes of a run
 };

@@ -6,6 +6,7 @@
 #include "node/directory/obsolete_files.h"
 #include "node/offline/rescue.h"
 #include "node/offline/rollback.h"
+#include "node/offline/salvage.h"
 #include "node/state/resume.h"
 #include "raft/wire.h"
 #include "wal/segment.h"
@@ -30,7 +31,9 @@ class RecoveryTrial {
     folder_.copySyncedTo(intact);
     if (timeline_.oneIn(2) && !damageLog()) return;
     const StoreFile store = store_;
-    if (!require(read(intact, stopBefore_), "of the intact copy fails")) return;
+    if (!require(read(endsInOverwrittenEntry(intact) ? folder_ : intact, stopBefore_),
+                 "of the intact copy fails"))
+      return;
     store_ = store;
     const auto expected = data();
     const auto files = folder_.files();
@@ -69,9 +72,13 @@ class RecoveryTrial {
     });
     return *machine_;
   }
+  template <class M>
+  machine::Machine& makeOnDisk() {
+    return store_.syncs ? make<Syncing<M>>(store_) : make<M>(store_);
+  }
   machine::Machine& newMachine() {
     if (!member_.keepsState) return make<Store>();
-    return store_.syncs ? make<Syncing<OnDisk<Store>>>(store_) : make<OnDisk<Store>>(store_);
+    return store_.tellsOfData ? makeOnDisk<OnDisk<Store>>() : makeOnDisk<WithoutHasData<Store>>();
   }
   wal::Result<Survivor> read(wal::Folder& folder, Index stopBefore = 0) {
     return readSurvivor(folder, newMachine(), {}, stopBefore);
@@ -168,6 +175,21 @@ class RecoveryTrial {
     if (wholeUpTo_ != Index{0} && stopBefore_ <= wholeUpTo_)
       fail(words("refuses whole data up to entry ", wholeUpTo_, ": ", plain.error().message));
     return stopBefore_ > wholeUpTo_;
+  }
+
+  // If the lost part has replaced entries, what is left is this member's log of an earlier time.
+  bool endsInOverwrittenEntry(wal::Folder& intact) {
+    if (stopBefore_ == Index{0}) return false;
+    const Roster roster = rosterFile().roster;
+    const auto left = salvageLog(folder_, roster);
+    const auto whole = salvageLog(intact, roster);
+    if (!left || !whole) return false;
+    const Log& earlier = left->log.state().log;
+    const Log& later = whole->log.state().log;
+    const Index last = earlier.lastIndex();
+    if (last <= later.baseIndex() || later.matches(last, earlier.lastTerm())) return false;
+    ++timeline_.counters["exempt: a recovery of entries that a lost segment had replaced"];
+    return true;
   }
 
   void recoverUnderFault() {
