@@ -26,7 +26,7 @@ mains_of() {
   printf '%s\n' "$only"
 }
 
-# Copies the submission $1 into the directory $2. Of a directory, the part with the main file counts.
+# Copies the submission $1 into the directory $2. Of a directory, the main file's part counts.
 # Links inside a submission are not followed.
 copy_submission() {
   if [ ! -d "$1" ]; then

@@ -5,5 +5,5 @@ if ! command -v shellcheck >/dev/null; then
   exit 77
 fi
 shellcheck -x raftlab dev .ci/run tools/*.sh tests/deploy/support/*.sh tests/release/*.sh \
-  tools/try-ccache grading/grade-all.sh grading/gradescope/setup.sh \
+  tools/try-ccache grading/grade-all.sh grading/mit/build.sh grading/gradescope/setup.sh \
   grading/gradescope/run_autograder

@@ -101,6 +101,7 @@ void Identity::compareWith(const std::vector<MemberRecord>* table) {
     const MemberRecord* listed = machine::find(*table, member.id);
     return listed == nullptr || listed->state < member.state || hasOtherIdentity(*listed, member);
   };
+  if (server_.leader()) peersBehind_ = {};  // they may catch up, and vanish before they report it
   const bool hasUndone =
       table != nullptr && !table->empty() && std::ranges::any_of(roster_.members, isUndone);
   if (!hasUndone && !hasMajorityLostCommits()) {
