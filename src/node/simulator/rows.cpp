@@ -77,7 +77,7 @@ const Row Rows::faults_[] = {
   {"suspension",               { 25,   0,   0,  15,  50,  20}, &Nemesis::suspend},
   {"long turns",               { 50,   0,   0,   0,   0,  15}, &Faults::lengthenTurns},
   {"clock jump",               { 50,  15,   0,  15,  15,  20}, &Nemesis::jumpClock},
-  {"boot with a clock ahead",  { 15,   0,   0,  15,   0,  15}, &Nemesis::bootWithClockAhead},
+  {"boot with a clock ahead",  { 15,   0,   0,  15,   0,  40}, &Nemesis::bootWithClockAhead},
   {"crash after setTime",      { 25,   0,   0,   0,   0,   8}},
   // Networks.
   {"isolation",                { 50,   0,   0,  15,  15,  50}, &Nemesis::isolate},
@@ -161,7 +161,7 @@ const Row Rows::faults_[] = {
   {"restore of all but one",   {  0,   6,   0,   0,   0,   0}, &Operator::restoreAllButOne},
   {"undone addition",          {  0,   6,   0,   0,   0,   0}, &Operator::undoAddition},
   {"reverted volume",          {  0,  13,   0,   0,   0,   0}, &Operator::revertOneVolume},
-  {"cloned majority",          {  0,   6,   0,   0,   0,   0}, &Operator::cloneMajority},
+  {"cloned majority",          {  0,  20,   0,   0,   0,   0}, &Operator::cloneMajority},
   {"lost site",                {  0,   6,   0,   0,   0,   0}, &Operator::loseSite},
   {"restored site",            {  0,   6,   0,   0,   0,   0}, &Operator::restoreSite},
   {"drill",                    {  0,  12,   0,   0,   0,   0}, &Operator::drill},

@@ -14,7 +14,7 @@ namespace {
 
 TEST(Seeded, NoRunWithAnOperatorFails) { runChosenSeeds(runOperator, Profile::Operator); }
 
-TEST(Seeded, NoRunInASlowEnvironmentFails) { runChosenSeeds(runSlowly, Profile::Slow); }
+TEST(Seeded, NoRunInASlowEnvironmentFails) { runChosenSeeds(runSlowly, Profile::Slow, 450); }
 
 TEST(Seeded, NoRunDestroysAStore) { runChosenSeeds(runWithStores, Profile::Stores); }
 
