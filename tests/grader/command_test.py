@@ -374,7 +374,8 @@ class FailureFiles(Grading):
             "print(json.dumps({'type': 'store', 'set': {'chance': os.urandom(8).hex()}}))")
         code, report = self.grade(program, "--seeds", 4)
         failure = report["failure"]
-        self.assertEqual((code, self.files(), failure["file"]), (1, ["failure.txt"], "failure.txt"))
+        self.assertEqual((code, self.files(), failure["file"]),
+                         (1, ["failure.html", "failure.txt"], "failure.txt"))
         self.assertIn(f" --topic {failure['test']} --seeds 4 -- ", failure["repeat"])
         self.assertTrue(self.text("failure.txt").startswith(FIRST_LINE))
         self.assertIn("chance", self.text("failure.txt"))

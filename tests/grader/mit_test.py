@@ -117,9 +117,10 @@ class Class(LabTest):
 
     @mark(tier=THOROUGH)
     def test_it_builds_as_the_other_user(self):
-        if os.geteuid() != 0:
-            self.skipTest("--user needs root")
-        self.check_languages("--user", "nobody")
+        if os.geteuid() == 0:
+            self.check_languages("--user", "nobody")
+        else:
+            self.assertIn("only root can", run("--user", "nobody", ".", folder=self.folder).stderr)
 
     def test_watch_shows_a_passing_run_and_overwrites_no_page_of_the_user(self):
         (self.folder / "split-vote.html").write_text("mine")

@@ -50,7 +50,7 @@ def verdict(reply):
     """The words of a denial differ between the versions of Redis, but not their subject."""
     if not re.match("-(EXECABORT.*)?NOPERM|-ERR ACL failure|-ERR The user executing", str(reply)):
         return "allowed"
-    return re.search("run|key|channel", reply)[0]
+    return re.search("run|key|channel|admin", reply)[0]
 
 
 def draw_rules(draw, names, categories):

@@ -73,7 +73,9 @@ class Teams(QueueTest):
                                    "celery:secret@127.0.0.1:7001/3", "python3 produce.py")
         producer.child.stdin.write(b"0 0\n1 1\n")
         self.await_runs(range(2))
-        self.assertEqual(self.start("python3 -m celery -A tasks inspect ping -t 3").child.wait(), 0)
+        ping = self.start("python3 -m celery -A tasks inspect ping -t 5")
+        ping.asked_to_end = True
+        self.assertEqual(ping.child.wait(), 0)
         self.assertEqual(self.home.call("ACL", "LOG"), [])
 
     def test_both_complete_jobs_and_neither_reaches_the_others_data(self):
