@@ -250,8 +250,8 @@ TEST_F(Sessions, NameTheReasonOfARejectedExecWithoutTheGenericPrefix) {
 TEST_F(Sessions, WordAnUnknownSubcommandAndAWrongArityForClientsAndForScripts) {
   EXPECT_EQ(talk("CONFIG help me\r\n"),
             "-ERR wrong number of arguments for 'config|help' command\r\n");
-  EXPECT_EQ(talk("eval \"return redis.pcall('config', 'nope')\" 0\r\n"),
-            "-ERR Unknown Redis command called from script\r\n");
+  EXPECT_TRUE(talk("eval \"return redis.pcall('config', 'nope')\" 0\r\n")
+                  .starts_with("-ERR Unknown Redis command called from script: "));
   EXPECT_EQ(talk("eval \"return redis.pcall('config', 'help', 'me')\" 0\r\n"),
             "-ERR Wrong number of args calling Redis command from script\r\n");
 }

@@ -46,6 +46,8 @@ TEST_F(Logouts, OfDefaultReachOtherMembers) {
 
 TEST_F(Logouts, HoldForTheOwnMemberWithoutAQuorum) {
   begin(admin, "CLIENT KILL USER ann");
+  admin.fail(true, "Why.", out);
+  EXPECT_EQ(out, "-UNKNOWN Why.\r\n");
   EXPECT_TRUE(ann.isClosed());
 }
 
