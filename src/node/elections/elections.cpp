@@ -73,9 +73,11 @@ bool Elections::maySend(const Message& message) const {
          host_.now() - hadLeaderAt_ >= timeoutsUntilDivergedStands * settings_.electionTimeout;
 }
 
-bool Elections::mayReceive(const Message& message) const {
+// In a term that it cannot store, a member would follow no leader, and serve not even a backup.
+bool Elections::mayReceive(const Message& message, bool canWrite) const {
   if (lease.forbids(message)) return false;
-  return !std::holds_alternative<TimeoutNow::Request>(message) || !detector_.hasDiverged();
+  return !std::holds_alternative<TimeoutNow::Request>(message) ||
+         (canWrite && !detector_.hasDiverged());
 }
 
 void Elections::deliver(Envelope envelope) {

@@ -30,7 +30,7 @@ class Elections {
   Time deadline() const { return std::min(timerDueAt(), crashes_.deadline()); }
 
   bool maySend(const Message& message) const;
-  bool mayReceive(const Message& message) const;
+  bool mayReceive(const Message& message, bool canWrite) const;
   // Gives the server a message that it may receive, unless this member stands back.
   void deliver(Envelope envelope);
   void describe(Status& status) const;

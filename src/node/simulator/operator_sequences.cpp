@@ -161,7 +161,11 @@ void Operator::recoverCopy(bool stopsOriginal) {
   overwrite(rehearsal, copy);
   if (!tryToRecover(rehearsal, true)) return;
   rehearsal.member.password = all[0]->member.password;
+  // Then it takes production for lost, and only its running original shows that it is a copy.
+  const bool isLate = !stopsOriginal && timeline_.oneIn(2);
+  if (isLate) cluster_.isolate(rehearsal.member, 6s);
   timeline_.oneIn(2) ? launch(rehearsal) : start(rehearsal);
+  if (isLate) wait(8s);
   wait(5s);
   if (timeline_.oneIn(2)) {  // the copy must remember what it has found
     for (Volume* volume : volumesOf(Side::Production)) stop(*volume);
