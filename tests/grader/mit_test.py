@@ -100,8 +100,8 @@ class Class(LabTest):
     def check_languages(self, *flags):
         work = self.folder / "submissions"
         (write_lab(work / "lab") / "plot.py").touch()
-        (work / "go/work").mkdir(parents=True)
-        shutil.copy(ROOT / "tests/grader/programs/filled.go", work / "go/work/my_raft.go")
+        (work / "go/nested").mkdir(parents=True)
+        shutil.copy(ROOT / "tests/grader/programs/filled.go", work / "go/nested/my_raft.go")
         shutil.copytree(GRADING / "python", work / "other",
                         ignore=shutil.ignore_patterns("my_raft.py"))
         (work / "other/build.sh").write_text("cp reference.py built.py")
