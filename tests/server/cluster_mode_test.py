@@ -16,8 +16,11 @@ PAGE = manual.page("server/cluster-clients")
 
 
 def nodes_at(member):
-    """The ports and IDs in CLUSTER SLOTS, with the primary first. Empty after an error."""
-    reply = member.call("CLUSTER", "SLOTS")
+    """The ports and IDs in CLUSTER SLOTS, with the primary first. Empty without a leader."""
+    try:
+        reply = member.call("CLUSTER", "SLOTS")
+    except ConnectionError:
+        return []
     return [] if isinstance(reply, str) else [(port, name) for _, port, name, _ in reply[0][2:]]
 
 
@@ -44,6 +47,7 @@ class Commands(ServerTest):
         until(all_agree, "two nodes")
         members.leader().kill()
         until(lambda: "state:fail" in members.running()[0].call("CLUSTER", "INFO"), "a failure")
+        self.assertRaises(ConnectionError, members.running()[0].call, "CLUSTER", "SLOTS")
         first.start()
         until(all_agree, "the same IDs after a restart")
 
