@@ -8,6 +8,7 @@ import re
 import time
 
 from server import failover_test as failover
+from server import queues_test as queues
 from server.support.servers import encode, listens
 from support import manual
 from support.marks import SLOW, THOROUGH, mark
@@ -17,15 +18,20 @@ MARK = mark(sanitizers=False)
 ENDINGS = {"py": "from follow import follow\nfollow(store)\n",
            "mjs": 'import { follow } from "./follow.mjs";\nawait follow(store);\n',
            "rb": 'require_relative "follow"\nfollow(store)\n'}
-USER = "ACL", "SETUSER", "app", "on", ">secret", "~*", "&*", "+@all", "-@admin", "+role"
+USER = "ACL SETUSER app on >secret ~* &* +@all -@admin +role +client|list".split()
+GLIDE = """import { GlideClient } from "@valkey/valkey-glide";
+const store = await GlideClient.createClient({ addresses: [{ host: "127.0.0.1", port: PORT }],
+  credentials: { password: "secret" }, requestTimeout: 6000 });
+"""
 
 
 def as_named_user(code):
     """Puts the user's name beside each password."""
     for pattern, name in (('(?="password":)', '"username": "app", '),
-                          (r"(?=\bpassword[:,])", 'username: "app", '),
+                          (r"(?<!quote\()(?=\bpassword[:,])", 'username: "app", '),
                           ("(?=sentinelPassword)", 'sentinelUsername: "app", '),
-                          ("(?<=//)(?=:secret)", "app")):
+                          (r"(?<=\? \{ )(?=password )", 'username: "app", '),
+                          ('(?<=//)(?=:secret)|(?<=login = ")', "app")):
         code = re.sub(pattern, name, code)
     assert "app" in code, code
     return code
@@ -52,20 +58,49 @@ class SetUp(failover.FailoverTest):
             self.assertRaises(ConnectionError, client.read)
 
 
-class Mode:
-    """For a ClientsTest. `home` is the member that stays, but cannot serve."""
+class Outages:
+    """For a FailoverTest. `home` is the member that stays, but cannot serve."""
 
     outage_seconds = 15
-    works = "get", "subscribe", "pop"
     has_failover = True
 
-    def start_all(self):
+    def test_all_clients_recover(self):
         self.assertEqual(self.home.call(*USER), "OK")
+        self.start_all()
+        self.expect_round("at the start")
+        with self.cut_off(self.home):
+            time.sleep(self.outage_seconds)
+            if self.has_failover:
+                self.expect_round("beside the cut-off member")
+        self.expect_round("after the cut")
+        for member in self.others(self.home):
+            member.kill()
+        time.sleep(self.outage_seconds)
+        for member in self.others(self.home):
+            member.start()
+        self.members.leader()
+        self.expect_round("after the lost quorum")
+
+
+class Mode(Outages):
+    """For a ClientsTest."""
+
+    CLIENTS = failover.ClientsTest.CLIENTS | {"ioredis5": "mjs"}
+    works = "get", "subscribe", "pop"
+
+    def code_of(self, client):
+        if client == "ioredis5":
+            return self.lines("ioredis").replace('"ioredis"', '"ioredis5"')
+        if client == "glide":
+            return GLIDE.replace("PORT", self.url.rpartition(":")[2])
+        return self.lines(client)
+
+    def start_all(self):
         self.clients = {}
         for client, user, work in itertools.product(self.CLIENTS, ("default", "app"), self.works):
-            name, language = f"{client}-{user}-{work}", self.CLIENTS[client]
-            program = self.LANGUAGES[language][0]
-            code = self.lines(client) if user == "default" else as_named_user(self.lines(client))
+            name, language = f"{client.split()[-1]}-{user}-{work}", self.CLIENTS[client]
+            program, code = self.LANGUAGES[language][0], self.code_of(client)
+            code = code if user == "default" else as_named_user(code)
             (self.folder / f"{name}.{language}").write_text(code + ENDINGS[language], "utf-8")
             self.clients[name] = self.start(
                 f"{self.environment} LIST={name} {program} {name}.{language} {work}")
@@ -88,25 +123,10 @@ class Mode:
         finally:
             self.assertEqual(lacking(), [], text)
 
-    def test_all_clients_recover(self):
-        self.start_all()
-        self.expect_round("at the start")
-        with self.cut_off(self.home):
-            time.sleep(self.outage_seconds)
-            if self.has_failover:
-                self.expect_round("beside the cut-off member")
-        self.expect_round("after the cut")
-        for member in self.others(self.home):
-            member.kill()
-        time.sleep(self.outage_seconds)
-        for member in self.others(self.home):
-            member.start()
-        self.members.leader()
-        self.expect_round("after the lost quorum")
-
 
 @mark(tier=THOROUGH)
 class OneAddress(Mode, failover.OneAddressTest):
+    CLIENTS = Mode.CLIENTS | {"glide": "mjs"}
     password, has_failover = "secret", False
 
     def setUp(self):
@@ -132,7 +152,7 @@ class SentinelPort(Mode, failover.ClientsTest):
 
 @mark(tier=THOROUGH)
 class HAProxy(Mode, failover.OneAddressTest):
-    password = "secret"
+    CLIENTS, password = OneAddress.CLIENTS, "secret"
 
     def setUp(self):
         failover.HAProxy.setUpClass()
@@ -145,7 +165,8 @@ class HAProxy(Mode, failover.OneAddressTest):
 
 @mark(tier=THOROUGH)
 class Cluster(Mode, failover.ClientsTest):
-    CLIENTS = {"redis-py": "py", "ioredis": "mjs", "node-redis": "mjs"}
+    CLIENTS = {"redis-py": "py", "ioredis": "mjs", "ioredis5": "mjs", "node-redis": "mjs",
+               "Valkey GLIDE": "mjs"}
 
     def start_member(self, member):
         member.command.append("--cluster-enabled")
@@ -154,3 +175,89 @@ class Cluster(Mode, failover.ClientsTest):
     def lines(self, client):
         section = manual.section(manual.page("server/cluster-clients"), client)
         return self.with_ports("".join(each.code for each in manual.blocks(section)))
+
+
+@mark(tier=THOROUGH)
+class Jobs(Outages, failover.FailoverTest):
+    """A worker and a producer of each job library, with the lines for Sentinel."""
+
+    PRODUCERS = {"Celery": "python3 repeat.py", "Sidekiq": "ruby repeat.rb",
+                 "BullMQ": "node repeat.mjs"}
+    user = "default"
+
+    @classmethod
+    def setUpClass(cls):
+        for library in cls.PRODUCERS:
+            getattr(queues, library).setUpClass()
+
+    def connected(self, library, text):
+        lines = self.with_ports(failover.lines_of(library))
+        return re.sub(rf"(?m)^{getattr(failover, library).line}.*\n", lambda _: lines, text)
+
+    def with_login(self, library, text):
+        changed = self.connected(library, text)
+        return changed if changed == text or self.user == "default" else as_named_user(changed)
+
+    def start_all(self):
+        self.workers = {}
+        for library, producer in self.PRODUCERS.items():
+            worker, folder = self.copy_section(library), self.folder / library
+            folder.mkdir()
+            for file in self.folder.glob("*"):
+                if file.suffix in (".py", ".rb", ".mjs"):
+                    (folder / file.name).write_text(self.with_login(library, file.read_text()))
+            (folder / "round").write_text("0")
+            (folder / "runs").touch()
+            self.start(f"env -C {library} {self.environment} {producer}")
+            self.workers[library] = self.start(
+                f"env -C {library} {self.environment} {self.with_login(library, worker)}")
+
+    def expect_round(self, text):
+        def lacking():
+            return [library for library in self.workers
+                    if str(self.round) not in (self.folder / library / "runs").read_text().split()]
+
+        self.round += 1
+        for library in self.workers:
+            (self.folder / "next").write_text(str(self.round))
+            (self.folder / "next").replace(self.folder / library / "round")
+        try:
+            until(lambda: all(self.workers[it].child.poll() is not None for it in lacking()), text)
+        finally:
+            self.assertEqual(lacking(), [], text)
+
+
+@mark(tier=THOROUGH)
+class JobsOfUser(Jobs):
+    user = "app"
+
+
+@mark(tier=THOROUGH)
+class JobsAtOneAddress(Jobs):
+    has_failover = False
+
+    def connected(self, _, text):
+        return (text.replace("redis://", "redis://:secret@")
+                .replace("{ host:", '{ password: "secret", host:')
+                .replace(f" {self.home.port})", f' {self.home.port}, **{{"password": "secret"}})'))
+
+
+@mark(tier=THOROUGH)
+class JobsOfUserAtOneAddress(JobsAtOneAddress):
+    user = "app"
+
+
+@mark(tier=THOROUGH)
+class IdleRQ(JobsAtOneAddress):
+    """Only between its jobs does a worker survive a restart of Redis."""
+
+    PRODUCERS = {"RQ": "python3 each_round.py"}
+
+    def expect_round(self, text):
+        super().expect_round(text)
+        until(lambda: self.home.info("clients")["blocked_clients"] == "1", "an idle worker")
+
+
+@mark(tier=THOROUGH)
+class IdleRQOfUser(IdleRQ):
+    user = "app"
