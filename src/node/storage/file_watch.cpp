@@ -134,7 +134,9 @@ void FileWatch::tick(std::uint64_t identity) {
     if (!found->log) {
       const std::uint64_t last = folder_.hasMoved() || records.empty() ? 0 : records.back().segment;
       found->mayRepair = mayRepairLog(disk, identity, last);
-      found->lacksMemberFile = found->mayRepair && lacksFile(disk, wal::memberFileName);
+      // A failed write may have left a later segment.
+      const bool isOwn = mayRepairLog(disk, identity, folder_.hasMoved() ? 0 : UINT64_MAX);
+      found->lacksMemberFile = isOwn && lacksFile(disk, wal::memberFileName);
       return;
     }
     found->memberFile = checkMemberFile(disk, identity);
