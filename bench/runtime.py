@@ -5,6 +5,7 @@ import os
 import pathlib
 import re
 import socket
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -13,6 +14,9 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from tables import Report, Row, Table
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+from tools.wire import Unavailable, Wire  # noqa: E402 (it needs the path above)
 
 MIB = 1 << 20
 
@@ -72,12 +76,14 @@ class Cluster:
     """Three founders, and an address for a fourth member."""
 
     def __init__(self, program: pathlib.Path, snapshot_after: int,
-                 stack: contextlib.ExitStack) -> None:
+                 stack: contextlib.ExitStack, wire: Wire | None = None) -> None:
+        self.wire = wire
         self.program, self.snapshot_after, self.stack = program, snapshot_after, stack
         # Beside the program, for the system's temporary folder may be in memory.
         self.folder = pathlib.Path(
             stack.enter_context(tempfile.TemporaryDirectory(dir=program.parent)))
-        self.addresses = [reserve(stack) for _ in range(4)]
+        self.addresses = ([f"{host.address}:8001" for host in wire.hosts] if wire
+                          else [reserve(stack) for _ in range(4)])
         self.members: list[Member] = []
         for _ in range(3):
             self.start(self.addresses[:3])
@@ -89,8 +95,10 @@ class Cluster:
 
     def start(self, founders: list[str]) -> Member:
         data = self.folder / str(len(self.members))
-        member = Member([str(self.program), str(data), str(self.snapshot_after),
-                         self.addresses[len(self.members)], *founders], data.with_suffix(".log"))
+        with self.wire.hosts[len(self.members)].inside() if self.wire else contextlib.nullcontext():
+            member = Member([str(self.program), str(data), str(self.snapshot_after),
+                             self.addresses[len(self.members)], *founders],
+                            data.with_suffix(".log"))
         self.stack.enter_context(member.process)
         self.stack.callback(member.process.kill)
         self.members.append(member)
@@ -178,6 +186,29 @@ def costs(name: str, member: Member, mebibytes: int) -> Row:
             "Longest pause": f"{pause:.1f} ms", "Longest CPU time": f"{work:.1f} ms"}
 
 
+def far_standby(program: pathlib.Path, rounds: int, table: Table) -> None:
+    with contextlib.ExitStack() as stack:
+        def cluster() -> Cluster:
+            wire = Wire(stack, 0.06, 4)
+            wire.colocate(wire.hosts[:3])
+            made = Cluster(program, 64 * MIB, stack, wire)
+            made.leader.ask("grow 1")
+            return made
+
+        plain, extended = cluster(), cluster()
+        standby = extended.start(["standby"])
+        extended.leader.ask(f"add {extended.addresses[3]}")
+        calls = (("`propose` at the leader, without a standby", plain.leader, "time-write"),
+                 ("`propose` at the leader, with the standby", extended.leader, "time-write"),
+                 ("`read` at the standby", standby, "time-read"),
+                 ("`readLocal` at the standby, at most 1 s old", standby, "time-local"))
+        results = [[member.ask(order) for _, member, order in calls] for _ in range(rounds)]
+        table.note = ("Three voters are side by side, and a standby is 60 ms away. One thread"
+                      f" calls. Medians of {rounds} alternating rounds.")
+        for (title, _, _), micros in zip(calls, zip(*results)):
+            table.add({"Call": title, "p50": f"{statistics.median(micros) / 1000:.2f} ms"})
+
+
 def measure(program: pathlib.Path, quick: bool, report: Report) -> None:
     if not program.exists():
         print("The runtime is not built, so it is not measured.")
@@ -186,3 +217,8 @@ def measure(program: pathlib.Path, quick: bool, report: Report) -> None:
         rates(program, 1 if quick else 5, table)
     with report.table("Runtime with a large state") as table:
         large_state(program, 100 if quick else 1024, table)
+    with report.table("A standby in another region") as table:
+        try:
+            far_standby(program, 1 if quick else 7, table)
+        except Unavailable as why:
+            table.note = f"This is not measured, since {why}"

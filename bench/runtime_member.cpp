@@ -21,6 +21,20 @@ T argument() {
   return value;
 }
 
+// Repeats the call for half a second.
+std::string medianMicros(const auto& call) {
+  using std::chrono::steady_clock;
+  std::vector<steady_clock::duration> times;
+  for (const auto end = steady_clock::now() + std::chrono::milliseconds(500);
+       times.empty() || steady_clock::now() < end;) {
+    const auto begin = steady_clock::now();
+    call();
+    times.push_back(steady_clock::now() - begin);
+  }
+  std::ranges::sort(times);
+  return std::to_string(times[times.size() / 2] / std::chrono::microseconds(1));
+}
+
 class Orders {
  public:
   explicit Orders(const Options& options) : replica_(valueOf(Replica<Pages>::open(options))) {}
@@ -28,6 +42,12 @@ class Orders {
   std::string obey(const std::string& order) {
     if (order == "status") return status();
     if (order == "writes") return std::to_string(valueOf(replica_.read(writesOf)));
+    if (order == "time-write")
+      return medianMicros([&] { valueOf(replica_.propose(std::string(16, 'x'))); });
+    if (order == "time-read") return medianMicros([&] { valueOf(replica_.read(writesOf)); });
+    if (order == "time-local")
+      return medianMicros(
+          [&] { valueOf(replica_.readLocal(writesOf, {.maxAge = std::chrono::seconds(1)})); });
     if (order == "finish" && load_) return load_->finish();
     if (order == "grow") {
       for (int mebibytes = argument<int>(); mebibytes > 0; --mebibytes) {
@@ -66,14 +86,17 @@ class Orders {
 void serve(const std::vector<std::string>& words) {
   if (words.size() < 3) {
     throw std::runtime_error(
-        "usage: runtime_member DATA SNAPSHOT_AFTER_BYTES ADDRESS [FOUNDER...]");
+        "usage: runtime_member DATA SNAPSHOT_AFTER_BYTES ADDRESS [FOUNDER... | standby]");
   }
+  const bool isStandby = words.back() == "standby";
   Orders orders({.data = words[0],
                  .address = words[2],
-                 .cluster = {words.begin() + 3, words.end()},
+                 .cluster = {words.begin() + 3, words.end() - (isStandby ? 1 : 0)},
+                 .insecure = true,  // for the namespaces of tools/wire.py
                  .timeout = std::chrono::minutes(1),
                  .snapshotAfterBytes = std::stoull(words[1]),
-                 .log = [](const std::string& sentence) { std::cerr << sentence + "\n"; }});
+                 .log = [](const std::string& sentence) { std::cerr << sentence + "\n"; },
+                 .standby = isStandby});
   for (std::string order; std::cin >> order;) std::cout << orders.obey(order) << '\n' << std::flush;
 }
 

@@ -106,6 +106,10 @@ class Wire:
         if not self.router.stdout.read(1):
             raise RuntimeError("the router has ended")
 
+    def colocate(self, hosts: Sequence[Host]) -> None:
+        """Packets between these have no delay."""
+        self.tell("colocate", [host.number for host in hosts])
+
     def limit(self, sources: Sequence[Host], targets: Sequence[Host], bits: float) -> None:
         """All packets from the sources to the targets share one line of so many bits a second."""
         self.tell("limit", pairs(sources, targets), bits)

@@ -60,6 +60,7 @@ class Router:
         self.delay, self.devices = delay, devices
         self.hosts: dict[bytes, int] = {}  # by their addresses
         self.lines: dict[tuple[int, int], Line] = {}
+        self.near: list[int] = []  # hosts without a delay between them
         self.lost: set[tuple[int, int]] = set()
         self.connections: dict[Connection, tuple[int, int]] = {}  # the hosts of each
         self.under_way: list[tuple[float, int, int, bytes]] = []  # a heap, by the time of arrival
@@ -71,6 +72,9 @@ class Router:
 
     def limit(self, pairs: list[list[int]], bits: float) -> None:
         self.lines |= dict.fromkeys(((source, target) for source, target in pairs), Line(bits))
+
+    def colocate(self, hosts: list[int]) -> None:
+        self.near = hosts
 
     def lose(self, pairs: list[list[int]]) -> None:
         self.lost = {(source, target) for source, target in pairs}
@@ -91,13 +95,14 @@ class Router:
         if target is None or (source, target) in self.lost:
             return
         now, line = time.monotonic(), self.lines.get((source, target))
+        delay = 0 if source in self.near and target in self.near else self.delay
         if self.is_forgotten(packet, (source, target)):
-            self.send(now, source, reset_for(packet))
+            self.send(now + delay, source, reset_for(packet))
         elif departure := line.departure(now, len(packet)) if line else now:
-            self.send(departure, target, packet)
+            self.send(departure + delay, target, packet)
 
-    def send(self, departure: float, target: int, packet: bytes) -> None:
-        heapq.heappush(self.under_way, (departure + self.delay, next(self.order), target, packet))
+    def send(self, arrival: float, target: int, packet: bytes) -> None:
+        heapq.heappush(self.under_way, (arrival, next(self.order), target, packet))
 
     def deliver(self) -> float | None:
         """Returns the seconds until the next packet is due."""

@@ -68,9 +68,18 @@ struct SetTime {
   std::uint64_t requestId = 0;  // by which the member that has asked knows it
   std::uint64_t time = 0;       // as in a stamp
 };
+// As AddMember, for a member that gets no vote. Releases before protocol 9 stop at this entry, so
+// none of them can promote it.
+struct AddStandby {
+  AddMember member = {};
+};
+struct PromoteStandby {  // makes it an ordinary member, which votes once it has caught up
+  ServerId id = 0;
+};
 
-using Payload = std::variant<CommandBatch, Bootstrap, UpdateMember, AddMember, BeginRemoval,
-                             FinishRemoval, CompareDigests, RaiseVersion, SetTime>;
+using Payload =
+    std::variant<CommandBatch, Bootstrap, UpdateMember, AddMember, BeginRemoval, FinishRemoval,
+                 CompareDigests, RaiseVersion, SetTime, AddStandby, PromoteStandby>;
 
 // The command of a log entry: an encoded Payload, with the cluster's time and a random seed.
 struct StampedPayload {

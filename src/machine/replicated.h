@@ -105,6 +105,8 @@ class ReplicatedState {
 
   const Machine& machine() const { return *machine_; }
   const std::vector<MemberRecord>& members() const { return state_.members; }
+  // Those of the members that are standbys, and not removed.
+  const ServerSet& standbys() const { return standbys_; }
   BatchId lastBatchOf(ServerId origin) const;
   Duration time() const { return Duration(static_cast<Duration::rep>(state_.time)); }
   MachineVersion version() const { return machine_->version; }
@@ -126,13 +128,17 @@ class ReplicatedState {
   bool acceptIfNext(const CommandBatch& batch);
   void change(const Bootstrap&);
   void change(const UpdateMember&);
-  void change(const AddMember&);
+  // Returns the new member's id, unless it adds none.
+  std::optional<ServerId> change(const AddMember&);
+  void change(const AddStandby&);
+  void change(const PromoteStandby&);
   void change(const BeginRemoval&);
   void change(const FinishRemoval&);
   std::string header() const;
 
   Machine* machine_;
   State state_ = {};
+  ServerSet standbys_ = {};
   Index skipped_ = 0;
 };
 

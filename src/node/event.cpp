@@ -45,6 +45,7 @@ constexpr auto labels = std::to_array<Label>({
     {"functionIgnored", "start"},
     {"storeCopied", "start"},
     {"storeNotCopied", "start"},
+    {"priorityTransfer", "election"},
 });
 static_assert(labels.size() == std::variant_size_v<Event>);
 
@@ -76,6 +77,7 @@ constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::DiskSlow, "diskSlow", "This member's disk is not known to be slow now."},
     {Error::Code::FetchFails, "fetchFails", "This member no longer waits for a snapshot."},
     {Error::Code::CommitStalled, "commitStalled", "Commits are no longer stalled at this member."},
+    {Error::Code::StandbyRefused, "standbyRefused", "The cluster has admitted this standby."},
 });
 
 AlarmLabel labelOf(Error::Code code) {
@@ -182,6 +184,10 @@ std::string say(const StoreCopied& it) {
   return words(it.path, " is a backup of what the state machine's store had before this member ",
                "used it. If the cluster lacks that data, restore() it into a new directory and ",
                "store. Otherwise delete the file.");
+}
+std::string say(const PriorityTransfer& it) {
+  return words("This member hands the lead to member ", it.to, ", whose priority of ", it.priority,
+               " is higher.");
 }
 std::string say(const StoreNotCopied& it) {
   return words("The state machine's store may be overwritten, and no copy can be kept. ", it.cause,

@@ -180,6 +180,13 @@ struct StoreNotCopied {
   std::string cause = {};  // why the copy has failed
 };
 
+// This member leads, and hands over to a voter with a higher priority. If that happens often, look
+// for the cause that ends that voter's leadership.
+struct PriorityTransfer {
+  ServerId to = 0;             // the preferred voter
+  std::uint32_t priority = 0;  // its priority
+};
+
 }  // namespace event
 
 // Any event. A later release may add types at the end, so give a visitor a default case.
@@ -190,7 +197,7 @@ using Event = std::variant<
     event::DialFailed, event::StrangerDisconnected, event::PeerRefused, event::AcceptFailed,
     event::StateDiverged, event::EntrySkipped, event::StatesAgree, event::VersionRaised,
     event::TimeSet, event::AlarmRaised, event::AlarmCleared, event::MemberReplaced,
-    event::FunctionIgnored, event::StoreCopied, event::StoreNotCopied>;
+    event::FunctionIgnored, event::StoreCopied, event::StoreNotCopied, event::PriorityTransfer>;
 
 // The event in English, as Options::log gets it.
 std::string sentenceOf(const Event& event);

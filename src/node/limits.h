@@ -79,6 +79,17 @@ constexpr Duration maxCommitTime = std::chrono::seconds(5);  // more raises an a
 constexpr int leaseMarginDivisor = 10;
 constexpr Duration maxPromise = std::chrono::seconds(10);
 
+// Handovers. Round trips are alike up to this factor, plus this margin for the load of a machine.
+constexpr int nearFactor = 2;
+constexpr Duration nearMargin = std::chrono::milliseconds(5);
+constexpr Duration assumedRoundTrip = std::chrono::milliseconds(15);  // until it is measured
+constexpr int timeoutsUntilSteady = 5;   // of good health, before a member's priority counts
+constexpr int maxHandoverDoublings = 6;  // of the pause between two handovers to one member
+
+// Of one voter, whose entries a member has yet to apply. With more, the age of its state is
+// coarser.
+constexpr std::size_t maxLogEnds = 64;
+
 // Busy members.
 constexpr std::uint64_t largeFrameBytes = 4096;  // from here on, a frame's bytes are a sign of life
 constexpr int heartbeatsUntilStall = 2;          // intervals between two turns of a member
@@ -167,7 +178,7 @@ constexpr int timeoutsUntilRaiseRetry = 3;
 constexpr int timeoutsUntilSetTimeRetry = 3;
 constexpr int timeoutsUntilRoomAgain = 3;     // after the log has met a full disk
 constexpr int timeoutsOfPatience = 20;        // at most, with a peer that may still be applying
-constexpr int timeoutsBetweenHandovers = 10;  // of a leader that is not healthy
+constexpr int timeoutsBetweenHandovers = 10;  // that nobody has asked for
 constexpr int timeoutsUntilRemeasuring = 10;  // without a write, while a disk seems slow
 constexpr int timeoutsToWrite = 20;
 constexpr int timeoutsToCatchUp = 20;

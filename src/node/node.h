@@ -49,7 +49,12 @@ class Node {
   virtual void read(Time deadline, Callback<> done) = 0;
   // As read(), but also at a member that serves no client because of another cluster.
   virtual void readForBackup(Time deadline, Callback<> done) { read(deadline, std::move(done)); }
-  // Adds the new member that runs at this address, and returns its id once it is a voter.
+  // While `done` runs with a success, the machine has a committed state within those bounds.
+  virtual void readLocal(const ReadBounds& bounds, Time deadline, Callback<> done) = 0;
+  // Gives a standby a vote.
+  virtual void promote(ServerId id, Time deadline, Callback<> done) = 0;
+  // Adds the new member that runs at this address, and returns its id once it is a voter, or a
+  // standby that has caught up.
   virtual void add(std::string address, Time deadline, Callback<ServerId> done) = 0;
   // Removes a member permanently. That member stops.
   virtual void remove(ServerId id, Time deadline, Callback<> done) = 0;

@@ -127,7 +127,8 @@ struct Error {
     // and free space on the members that report DiskFull.
     NoRoom,
     // Alarm: `bootstrap`, `cluster` or `join` reaches a second cluster (split brain). A member that
-    // is alone then refuses calls. Correct the list, or stop one of the clusters.
+    // is alone then refuses calls. Correct the list, or stop one of the clusters. For a local
+    // read: its position is of another cluster, as after a restore. Take a new one.
     OtherCluster,
     // Alarm: a new member cannot join, because an existing member has its address. With
     // `bootstrap`, restore the others' quorum. Otherwise remove that member.
@@ -167,6 +168,12 @@ struct Error {
     // Alarm: this member leads, but its next entry has not reached a majority in 5 s. Check its
     // uplink and the followers' disks, or transfer leadership.
     CommitStalled,
+    // Alarm: the cluster does not admit this standby, because a member may run a release without
+    // standbys. Upgrade or start the member that the message names; the standby then joins.
+    StandbyRefused,
+    // A local read found no state, because this member has not received its cluster's yet. Retry
+    // later, or use read(), which waits for it.
+    NoState,
   };
   Kind kind = Kind::NotDone;  // whether the call may have taken effect
   std::string message = {};   // the cause, for people; any release may reword it

@@ -50,6 +50,7 @@ struct OptionNames {
   std::string setTime = "setTime()";
   std::string bootstrap = "`bootstrap`";
   std::string stopBefore = "the argument `stopBefore`";  // for a recovery
+  std::string standby = "`standby`";
 };
 
 // The internal settings of a member, which the runtime derives from Options.
@@ -91,6 +92,9 @@ struct Settings {
   bool (*isQuick)(std::string_view command) = nullptr;
   std::function<bool()> hasWatchers = {};
   bool leaseReads = false;
+
+  std::uint32_t priority = 0;  // see Options
+  bool standby = false;        // see Options
 };
 
 }  // namespace raft::node

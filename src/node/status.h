@@ -73,6 +73,13 @@ struct MemberStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): a re
   // Whether clients should use it: it is healthy, or has only a full disk while no majority is
   // healthy.
   bool isUsable = false;
+  // Whether it has joined with Options::standby, and was not promoted.
+  bool isStandby = false;
+  // Its Options::priority, as last heard.
+  std::uint32_t priority = 0;
+  // Its state includes all that was committed this long ago. The bound is renewed twice in each
+  // election timeout, and grows while the member is silent. Nothing if none is known.
+  std::optional<Duration> lagTime = {};
 };
 
 namespace node {
@@ -129,6 +136,23 @@ struct Status {
   // its lease has confirmed (Options::leaseReads), and those that had to wait for a quorum.
   std::uint64_t readsByLease = 0;
   std::uint64_t readsByQuorum = 0;
+  // Whether transfer() has chosen the leader although a voter has a higher priority. That lasts
+  // until the next transfer or election.
+  bool isPriorityOverruled = false;
+};
+
+// A point in a cluster's history, from Replica::position(). It is valid at every member.
+struct LogPosition {
+  std::uint64_t cluster = 0;  // as Status::cluster
+  Index index = 0;            // the last entry before it
+};
+
+// How fresh the state of Replica::readLocal() must be. By default, any state will do.
+struct ReadBounds {
+  // The state includes all commands up to this position.
+  LogPosition after = {};
+  // The state includes every command that completed, at any member, this long before the call.
+  std::optional<Duration> maxAge = {};
 };
 
 namespace node {

@@ -102,4 +102,8 @@ inline Reason withRemedy(const Error& error, const OptionNames& names) {
   return {error.code, words(error.message, " ", howToReplace(names))};
 }
 
+inline std::string lacksStandbys(const std::string& address) {
+  return words("the member at ", address, " runs a release without standbys. Upgrade it");
+}
+
 }  // namespace raft::node

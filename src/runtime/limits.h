@@ -33,7 +33,7 @@ constexpr auto certificateNotice = std::chrono::days(30);
 constexpr std::uint64_t maxAllocationBytes = std::uint64_t{16} << 20;
 constexpr std::uint64_t minAllocationBytes = 4096;
 // After so many, a read counts as hung, and the others may elect another leader.
-constexpr int maxStandbyHeartbeats = 100 * node::heartbeatsPerTimeout;
+constexpr int maxStandInHeartbeats = 100 * node::heartbeatsPerTimeout;
 // After a start that is so quick, clients that have connected early notice nothing but a delay.
 constexpr Duration quickStart = std::chrono::milliseconds(200);
 constexpr Duration interimTurnInterval = std::chrono::milliseconds(50);

@@ -62,6 +62,12 @@ class Member {
   // Ends the pending proposals and reads, except those with more time than Options::timeout. Call
   // it only on the event loop, after the start.
   virtual void expireCalls() {}
+  // By default a linearizable read, which is within all bounds.
+  virtual void readLocal(Reader reader, const ReadBounds& /*bounds*/, Callback<> done,
+                         TimeLimit timeout) {
+    read(std::move(reader), std::move(done), timeout);
+  }
+  virtual void promote(ServerId id, Callback<> done, TimeLimit timeout);
 };
 
 }  // namespace runtime

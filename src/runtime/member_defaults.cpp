@@ -31,4 +31,8 @@ void Member::reloadTls(Callback<> done, TimeLimit) {
                   nullptr)(notDone("This kind of member does not support reloading its files."));
 }
 
+void Member::promote(ServerId, Callback<> done, TimeLimit) {
+  if (done) std::exchange(done, nullptr)(notDone("This kind of member does not support standbys."));
+}
+
 }  // namespace raft::runtime

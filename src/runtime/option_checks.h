@@ -40,7 +40,9 @@ inline node::Settings settingsOf(const Options& options) {
           .setsTimeFromVersion = options.setsTimeFromVersion,
           .bootstrap = options.bootstrap,
           .fingerprint = options.fingerprint,
-          .leaseReads = options.leaseReads};
+          .leaseReads = options.leaseReads,
+          .priority = options.priority,
+          .standby = options.standby};
 }
 
 }  // namespace raft::runtime

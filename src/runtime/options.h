@@ -124,6 +124,14 @@ struct Options {
   // Reads stay linearizable only if the clocks' rates differ by at most 10 %, and the failover
   // after a crash takes `electionTimeout` longer. A member with `maxVersion` grants no lease.
   bool leaseReads = false;
+  // A leader hands over to a voter with a higher priority, once that is healthy and has caught up.
+  // Any voter can still win an election. A transfer() overrules priorities until the next one, or
+  // the next election.
+  std::uint32_t priority = 0;
+  // Joins as a standby: a member that has all data and serves all calls, but never votes. It counts
+  // only while the data directory is empty; afterwards, only promote() changes the role. It cannot
+  // be combined with `cluster`. All members then need release 0.17.0 or later.
+  bool standby = false;
 };
 
 // The timeout of one call: any std::chrono::duration. The default is Options::timeout.

@@ -26,9 +26,9 @@ concept OwningCallback = !std::is_trivially_copy_constructible_v<Done> &&
 // One member of a cluster, with its copy of the state. It is thread-safe, and every call works on
 // any member, whether it leads or not.
 //
-// Each call on an open member, except status() and stop(), has a blocking form and a form with a
-// callback, which may be move-only. The optional last argument replaces Options::timeout. An error
-// says whether the call was NotDone, or its outcome is Unknown.
+// Each call on an open member, except status(), position() and stop(), has a blocking form and a
+// form with a callback, which may be move-only. The optional last argument replaces
+// Options::timeout. An error says whether the call was NotDone, or its outcome is Unknown.
 //
 // One thread, the event loop, applies commands and runs reads and callbacks, so these must be fast.
 // A blocking call on that thread fails with WouldDeadlock. A stalled event loop delays callbacks,
@@ -147,31 +147,40 @@ class Replica {
   // stack. If it has started by the timeout, the call waits for it to finish.
   template <std::invocable<const M&> Function>
   Result<ValueOf<Function>> read(Function function, TimeLimit timeout = {}) const {
-    Reading<Function> reading(std::move(function));
-    const auto gate = std::make_shared<runtime::Gate>();
-    const auto reader = [gate, &reading](const machine::Machine& machine) {
-      gate->runIfOpen([&] { reading.run(machine); });
-    };
-    const auto begin = [&](auto done) { member_->read(reader, std::move(done), timeout); };
-    Result<> ran = wait<void>(timeout, begin, runtime::Effect::Reads);
-    gate->close();
-    if (reading.result) return std::move(*reading.result);
-    return std::unexpected(std::move(ran.error()));
+    return awaitRead(std::move(function), std::nullopt, timeout);
   }
   template <std::invocable<const M&> Function>
   void read(Function function, Callback<ValueOf<Function>> done, TimeLimit timeout = {}) const {
-    const auto reading = std::make_shared<Reading<Function>>(std::move(function));
-    auto finish = [reading, done = std::move(done)](Result<> ran) {
-      if (!ran) reading->result.emplace(std::unexpected(std::move(ran.error())));
-      if (done && reading->result) done(std::move(*reading->result));
-    };
-    member_->read([reading](const machine::Machine& machine) { reading->run(machine); },
-                  std::move(finish), timeout);
+    beginRead(std::move(function), std::nullopt, std::move(done), timeout);
+  }
+
+  // As read(), but on the state that this member has applied, which is committed and may be old. It
+  // sends no message and needs no quorum, also after a restart. A crash can set that state back by
+  // the last half second. A member without its cluster's state fails with NoState, and a diverged
+  // or stopped one fails as for read().
+  //
+  // It waits until the state is within `bounds`. If the state is not known to be as young as
+  // `maxAge`, the call becomes a read().
+  template <std::invocable<const M&> Function>
+  Result<ValueOf<Function>> readLocal(Function function, const ReadBounds& bounds = {},
+                                      TimeLimit timeout = {}) const {
+    return awaitRead(std::move(function), bounds, timeout);
+  }
+  template <std::invocable<const M&> Function>
+  void readLocal(Function function, const ReadBounds& bounds, Callback<ValueOf<Function>> done,
+                 TimeLimit timeout = {}) const {
+    beginRead(std::move(function), bounds, std::move(done), timeout);
+  }
+  // A position after every command and read that has completed at this member, for
+  // ReadBounds::after at any member. It never blocks.
+  LogPosition position() const {
+    const Status now = status();
+    return {now.cluster, now.lastApplied};
   }
 
   // Adds the member that runs at this address with an empty data directory, and returns its ID once
   // it has caught up and votes. Allow a long timeout for a large state. After ChangeInProgress, the
-  // change continues: call again, or poll status().
+  // change continues: call again, or poll status(). A standby gets no vote by this call.
   Result<ServerId> add(std::string address, TimeLimit timeout = {}) {
     return wait<ServerId>(
         timeout, [&](auto done) { member_->add(std::move(address), std::move(done), timeout); });
@@ -189,7 +198,15 @@ class Replica {
     member_->remove(id, std::move(done), timeout);
   }
 
-  // Transfers leadership to any other voter, and returns the new leader's ID.
+  // Makes a healthy standby a voter for good, and returns once it votes. It needs a quorum.
+  Result<> promote(ServerId id, TimeLimit timeout = {}) {
+    return wait<void>(timeout, [&](auto done) { member_->promote(id, std::move(done), timeout); });
+  }
+  void promote(ServerId id, Callback<> done, TimeLimit timeout = {}) {
+    member_->promote(id, std::move(done), timeout);
+  }
+
+  // Transfers leadership to the best other voter, and returns the new leader's ID.
   Result<ServerId> transfer(TimeLimit timeout = {}) {
     return wait<ServerId>(timeout,
                           [&](auto done) { member_->transfer({}, std::move(done), timeout); });
@@ -257,6 +274,14 @@ class Replica {
   void read(Function function, Done done, TimeLimit timeout = {}) const {
     read(std::move(function), shared<ValueOf<Function>>(std::move(done)), timeout);
   }
+  template <std::invocable<const M&> Function, OwningCallback<ValueOf<Function>> Done>
+  void readLocal(Function function, const ReadBounds& bounds, Done done,
+                 TimeLimit timeout = {}) const {
+    readLocal(std::move(function), bounds, shared<ValueOf<Function>>(std::move(done)), timeout);
+  }
+  void promote(ServerId id, OwningCallback auto done, TimeLimit timeout = {}) {
+    promote(id, shared<void>(std::move(done)), timeout);
+  }
   void add(std::string address, OwningCallback<ServerId> auto done, TimeLimit timeout = {}) {
     add(std::move(address), shared<ServerId>(std::move(done)), timeout);
   }
@@ -311,6 +336,40 @@ class Replica {
 
   Replica(std::shared_ptr<runtime::Member> member, TimeLimit timeout)
       : member_(std::move(member)), timeout_(timeout.valueOr({})) {}
+
+  // A read without bounds is linearizable.
+  using Bounds = std::optional<ReadBounds>;
+  void submitRead(const Bounds& bounds, runtime::Member::Reader reader, Callback<> done,
+                  TimeLimit timeout) const {
+    if (!bounds) return member_->read(std::move(reader), std::move(done), timeout);
+    member_->readLocal(std::move(reader), *bounds, std::move(done), timeout);
+  }
+  template <class Function>
+  Result<ValueOf<Function>> awaitRead(Function function, const Bounds& bounds,
+                                      TimeLimit timeout) const {
+    Reading<Function> reading(std::move(function));
+    const auto gate = std::make_shared<runtime::Gate>();
+    const auto reader = [gate, &reading](const machine::Machine& machine) {
+      gate->runIfOpen([&] { reading.run(machine); });
+    };
+    const auto begin = [&](auto done) { submitRead(bounds, reader, std::move(done), timeout); };
+    Result<> ran = wait<void>(timeout, begin, runtime::Effect::Reads);
+    gate->close();
+    if (reading.result) return std::move(*reading.result);
+    return std::unexpected(std::move(ran.error()));
+  }
+  template <class Function>
+  void beginRead(Function function, const Bounds& bounds, Callback<ValueOf<Function>> done,
+                 TimeLimit timeout) const {
+    const auto reading = std::make_shared<Reading<Function>>(std::move(function));
+    auto finish = [reading, done = std::move(done)](Result<> ran) {
+      if (!ran) reading->result.emplace(std::unexpected(std::move(ran.error())));
+      if (done && reading->result) done(std::move(*reading->result));
+    };
+    submitRead(
+        bounds, [reading](const machine::Machine& machine) { reading->run(machine); },
+        std::move(finish), timeout);
+  }
 
   // The result takes `make` when it is called.
   static runtime::Member::MakeMachine machineFrom(std::function<M()>& make) {

@@ -6,6 +6,7 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
+#include <future>
 #include <set>
 
 #include <gmock/gmock.h>
@@ -245,6 +246,26 @@ TEST(Replica, MembersAreAddedJoinAndAreRemoved) {
   EXPECT_EQ(shown(cluster[4].remove(cluster[0].status().id)), "ok");
   EXPECT_TRUE(eventually([&] { return cluster[0].status().isStopped && voters() == 4; }));
   EXPECT_EQ(shown(cluster[3].propose("c")), "3");
+}
+
+TEST(Replica, AStandbyReadsLocallyWithoutAQuorumAndIsPromotedOnRequest) {
+  Cluster cluster(1);
+  cluster.options[1].join = {cluster.options[0].address};
+  cluster.options[1].standby = true;
+  cluster.options[1].priority = 1;
+  EXPECT_EQ(cluster.start(1).readLocal(lengthOf).error().code, Error::Code::NoState);
+  ASSERT_TRUE(cluster.start(0).propose("abc"));
+  EXPECT_EQ(cluster[1].readLocal(lengthOf, {.after = cluster[0].position()}).value(), 3U);
+  cluster[0].stop();
+  std::promise<std::size_t> promise;
+  std::future length = promise.get_future();
+  cluster.start(1).readLocal(lengthOf, {},
+                             [to = std::move(promise)](Result<std::size_t> read) mutable {
+                               to.set_value(read.value_or(0));
+                             });
+  EXPECT_EQ(length.get(), 3U);
+  EXPECT_TRUE(cluster.start(0).promote(2));
+  EXPECT_TRUE(eventually([&] { return cluster[1].status().role == RoleName::Leader; }));
 }
 
 TEST(Replica, LeadershipIsTransferredOnRequestAndByAStop) {

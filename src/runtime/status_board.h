@@ -59,6 +59,7 @@ class StatusBoard {
     status.failureTolerance = 0;
     for (MemberStatus& member : status.members) {
       member.lag.reset();
+      member.lagTime.reset();
       if (member.id != status.id) {
         member.isConnected = member.answers = member.isUsable = false;
         member.health = MemberHealth::Silent;

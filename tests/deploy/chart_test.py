@@ -189,6 +189,11 @@ class Chart(HelmTest):
         self.assertEqual(five, usual)
         self.assertNotEqual(held, usual)
 
+    def test_priorities_name_the_peers_of_the_first_pods(self):
+        objects = render("priorities={2,1}")
+        first, second, _ = objects["ConfigMap"]["data"]["bootstrap"].split(",")
+        self.assertEqual(settings(objects)["priority"], f"{first}=2,{second}=1")
+
     def test_a_large_number_keeps_its_digits(self):
         objects = render("settings.script-instructions=100000000", "--set-json")
         self.assertEqual(settings(objects)["script-instructions"], "100000000")

@@ -2,7 +2,7 @@
 
 from server.support.operating import Upgrader
 from server.support.release import server_of
-from server.support.rescue import RescueTest, files_of, run
+from server.support.rescue import RescueTest, files_of, logged, run
 from server.support.servers import PATIENT, PROGRAM
 from server.support.upgrade import Upgrade
 from server.support.volumes import VolumeTest
@@ -54,6 +54,22 @@ class FromTheLatestRelease(RecentUpgrade, RescueTest):
     def test_the_way_back_is_open_under_the_highest_version_of_the_release(self):
         self.old_version = self.release_version
         self.check_way_back()
+
+    def test_a_standby_waits_with_the_reason_until_the_upgrade_is_final(self):
+        first, *others = self.old_cluster()
+        standby = self.member("--standby", "--join", first.peer, *PATIENT).start()
+        logged(standby, f"{first.peer} runs a release without standbys")
+        first.stop()
+        self.start(first, PROGRAM, *self.hold)
+        logged(first, "a standby would prevent its rollback")
+        first.stop()
+        self.start(first, PROGRAM)
+        logged(first, f"{others[0].peer} runs a release without standbys")
+        for member in others:
+            member.stop()
+            self.start(member, PROGRAM)
+        self.assertEqual(standby.call("SET", "x", 1), "OK")
+        self.assertIn("Standby 4", standby.call("RAFT", "STATUS"))
 
 
 class OldSite(VolumeTest):

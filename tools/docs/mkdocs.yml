@@ -56,6 +56,7 @@ nav:
           - server/kubernetes.md
           - server/monitoring.md
           - server/operating.md
+          - server/regions.md
           - server/recovering.md
           - server/undoing.md
   - Reference:

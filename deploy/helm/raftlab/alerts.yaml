@@ -22,7 +22,7 @@ MemberDiverged:
   summary: A member's data is wrong. Replace it.
 MemberDown:
   expr: raftlab_member_up{} == 0
-  summary: A member is down or cut off, so the cluster survives one failure less.
+  summary: A member is down or cut off. Without a voter, the cluster survives one failure less.
 NoFailureTolerance:
   expr: raftlab_failure_tolerance{} == 0 and ignoring(member) raftlab_member_healthy{} == 0
   summary: The cluster tolerates no further failure. `admin status` names the unhealthy members.
@@ -35,6 +35,9 @@ FrequentElections:
 MemberLags:
   expr: raftlab_member_lag_entries{} > 10000
   summary: A member does not keep up.
+StandbyLags:
+  expr: raftlab_member_lag_seconds{} > 60 and raftlab_member_standby{} == 1
+  summary: A recovery from this standby could lose over a minute of writes.
 SlowDisk:
   expr: histogram_quantile(0.99, rate(raftlab_sync_duration_seconds_bucket{}[5m])) > 0.1
   summary: The disk is slow, and each write waits for a majority of disks.

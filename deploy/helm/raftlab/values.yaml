@@ -12,6 +12,8 @@ image:
 
 # 1, 3, 5 or 7. Before you lower it, remove the members of the last pods.
 members: 3
+# Those of the pods 0, 1 and so on, such as [2, 1]. The healthy pod with the highest one leads.
+priorities: []
 # Holds the version of the store, so that you can roll an upgrade back. 0 lets it rise.
 maxVersion: 0
 # A rollout's pause after each pod. CoreDNS may serve that pod's old address for 30 seconds.

@@ -12,7 +12,7 @@
 
 #include "machine/entry.h"
 #include "node/calls/clock.h"
-#include "node/elections/health.h"
+#include "node/elections/handover.h"
 #include "node/links/links.h"
 
 namespace raft::node {
@@ -26,18 +26,19 @@ class LeaderInbox {
   };
 
   LeaderInbox(const Settings& settings, const Budgets& budgets, const ClusterClock& clock,
-              const Server& server, Links& links, const ClusterHealth& health, Random& random,
-              Callbacks callbacks)
+              const Server& server, Links& links, const ClusterHealth& health, Handover& handover,
+              Random& random, Callbacks callbacks)
       : settings_(settings),
         budgets_(budgets),
         clock_(clock),
         server_(server),
         links_(links),
         health_(health),
+        handover_(handover),
         random_(random),
         callbacks_(std::move(callbacks)) {}
 
-  // Whether this member leads that term. The next seven functions require it.
+  // Whether this member leads that term. The next five functions require it.
   bool leads(Term term) const { return server_.isLeader() && server_.currentTerm == term; }
 
   // Stamps an encoded machine::Payload, and queues it for proposeQueued(). Returns false if it
@@ -47,12 +48,9 @@ class LeaderInbox {
   bool enqueueOwn(const machine::Payload& payload);
   // Has the server confirm its leadership. `link` is 0 for this member's own request.
   void requestReadIndex(ServerId from, LinkId link, std::uint64_t requestId);
-  // The voter that should lead next: a healthy one, or else one that is merely full.
-  std::optional<ServerId> successor() const;
-  // `to` is 0 for the successor(). Does nothing during a transfer, or if that member cannot lead.
-  void transferLeadership(ServerId to);
-  // Hands over to the successor(), unless this member is usable itself.
-  void yieldIfUnhealthy(Time now);
+  // `to` is 0 for the best successor. Does nothing during a transfer, or if that member cannot
+  // lead.
+  void transferLeadership(ServerId to, bool isByOperator = false);
   // Appends a SetTime entry at once, or drops the request.
   void setTime(std::uint64_t requestId);
 
@@ -82,6 +80,7 @@ class LeaderInbox {
   const Server& server_;
   Links& links_;
   const ClusterHealth& health_;
+  Handover& handover_;
   Random& random_;
   Callbacks callbacks_;
   std::string stamped_ = {};  // reused, to save allocations
@@ -90,7 +89,6 @@ class LeaderInbox {
   std::uint64_t queuedBytes_ = 0;
   std::map<ServerId, std::uint64_t> excessBytes_ = {};  // that each has added to the full queue
   std::deque<PendingReadIndex> reads_ = {};
-  Time yieldNotBefore_ = {};
 };
 
 }  // namespace raft::node

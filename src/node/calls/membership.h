@@ -1,10 +1,9 @@
-// Changes of members and of the leader.
+// Changes of members.
 //
 // A membership change is first recorded in the replicated member table, so it survives a change of
 // leader. Each tick reconciles the Raft configuration with that table, and repeats the next step
 // until its effect shows. So no request needs a response.
 #pragma once
-#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,12 +20,25 @@ namespace raft::node {
 struct ClusterView {
   const Roster& roster;
   const std::vector<MemberRecord>& table;  // as of lastApplied
+  const ServerSet& standbys;               // likewise
   Index lastApplied;
   const Server& server;
   const Links& links;
   const ServerSet& diverged;  // the members that serve nobody
   const ClusterHealth& health;
+  const OptionNames& names;
+  MachineVersion versionWithStandbys;
 };
+
+// A sentence about each of these members, which do not count. A space precedes each.
+std::string whyNotCounted(const ClusterView& view, const ServerSet& members);
+// The index of the last configuration, or of the snapshot that includes it.
+Index configuredAt(const Server& server);
+// Returns why the cluster would lose its quorum without that member. Empty if it would not. With
+// `probedAfter`, only voters count that have stored a later entry. Full disks cannot make up for a
+// healthy one, but they must not keep a cluster without room from replacing its members.
+std::string whyIndispensable(const ClusterView& view, ServerId id,
+                             std::optional<Index> probedAfter = {});
 
 // Keeps a leaving voter in a leader's configuration until a majority of the others has stored a new
 // entry. The new configuration takes effect at once, and nothing could undo it without them.
@@ -41,6 +53,8 @@ class RemovalGuard {
   Index probedAfter_ = 0;
 };
 
+// Why the cluster cannot admit a standby now, as a clause. Empty if it can.
+std::string whyNoStandby(const ClusterView& view);
 // The next change of the table that this member must propose: the founders, its own address, a
 // newcomer that has connected to it, or the removal of that newcomer's former self.
 std::optional<machine::Payload> nextRegistration(const ClusterView& view);
@@ -50,52 +64,6 @@ std::optional<ChangeConfiguration> nextConfigurationChange(const ClusterView& vi
 // The change that gives a learner its vote because add() asks for it, if the learner is ready.
 std::optional<ChangeConfiguration> requestedPromotion(const ClusterView& view, ServerId learner);
 std::optional<machine::FinishRemoval> nextFinishedRemoval(const ClusterView& view);
-
-// The calls add(), remove() and transfer() that wait at this member.
-class AdminRequests {
- public:
-  void add(std::string address, Time deadline, Callback<ServerId> done);
-  void remove(ServerId id, Time deadline, Callback<ServerId> done);
-  void transfer(ServerId to, Time deadline, Callback<ServerId> done);
-
-  // The addresses of the pending add() calls.
-  std::vector<std::string> joiningAddresses() const;
-  // The learners at those addresses.
-  ServerSet learnersToPromote(const ClusterView& view) const;
-  // Completes the requests that have succeeded or become impossible. With a `forwarder`, it also
-  // sends the others to the leader again.
-  void advance(const ClusterView& view, Forwarder* forwarder);
-  void expire(Time now, const Reason& why, const OptionNames& names);
-  Time nextDeadline() const;
-  // Whether a removal waits only for an advance() with a forwarder.
-  bool hasProvenRemoval() const;
-  bool empty() const { return requests_.empty(); }
-
- private:
-  enum class Kind : std::uint8_t { Add, Remove, Transfer };
-  struct AdminRequest {
-    Kind kind;
-    std::string address;  // to add
-    ServerId id;          // to remove, or to lead; 0: any other
-    Time deadline;
-    Callback<ServerId> done;
-    bool hasBegun = false;
-    ServerId firstLeader = 0;
-    bool isTargetSilent = false;            // no voter that could take over answers
-    std::optional<Index> probedAfter = {};  // the remaining voters must store a later entry
-    bool isProven = false;
-    std::string obstacle = {};  // why it is refused at its deadline, unless it has begun
-  };
-  using Outcome = std::optional<Result<ServerId>>;
-  static Outcome advanceAdd(AdminRequest& request, const ClusterView& view);
-  static Outcome advanceRemove(AdminRequest& request, const ClusterView& view,
-                               Forwarder* forwarder);
-  static Outcome advanceTransfer(AdminRequest& request, const ClusterView& view,
-                                 Forwarder* forwarder);
-  void completeIf(const std::function<Outcome(AdminRequest&)>& outcomeOf);
-
-  std::vector<AdminRequest> requests_ = {};
-};
 
 // Lets a leader give up promoting a learner whose connection is lost, since all other changes wait
 // for that. The learner is promoted anew if it returns.

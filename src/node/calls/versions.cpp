@@ -50,7 +50,7 @@ std::string whyNotRaised(const Status& status, MachineVersion wanted) {
     const std::string obstacle = obstacleAt(member, wanted, status.leader.has_value());
     if (obstacle.empty()) continue;
     obstacles += words(obstacles.empty() ? "Member " : "; member ", member.id, " at ",
-                       member.address, " ", obstacle);
+                       member.address, member.isStandby ? ", a standby, " : " ", obstacle);
   }
   return obstacles.empty() ? obstacles : obstacles + ".";
 }

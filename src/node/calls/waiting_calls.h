@@ -2,7 +2,8 @@
 #pragma once
 #include <algorithm>
 
-#include "node/calls/membership.h"
+#include "node/calls/admin_requests.h"
+#include "node/calls/local_reads.h"
 #include "node/calls/pending_calls.h"
 #include "node/calls/snapshot_requests.h"
 #include "node/calls/time_requests.h"
@@ -12,23 +13,25 @@ namespace raft::node {
 
 class WaitingCalls {
  public:
-  WaitingCalls(Host& host, const Settings& settings, Random& random)
+  WaitingCalls(Host& host, const Settings& settings, Random& random, LocalReads local)
       : proposals(settings.commandsPerEntry, host.budgets()),
+        localReads(std::move(local)),
         times(settings, random),
         host_(host),
         settings_(settings) {}
 
-  bool hasClients() const { return !proposals.empty() || reads.size() != 0; }
+  bool hasClients() const { return !proposals.empty() || reads.size() + localReads.size() != 0; }
   // Ends the proposals and reads whose deadline is `until` or earlier.
   void failClients(const Reason& why, Time until = Time::max()) {
     if (!proposals.empty()) proposals.expire(until, why);
     if (reads.size() != 0) reads.expire(until, why);
+    if (localReads.size() != 0) localReads.expire(until, why);
   }
 
   Time nextExpiry() const {
     const Time first =
-        std::min({proposals.nextDeadline(), reads.nextDeadline(), admin.nextDeadline(),
-                  snapshots.nextDeadline(), times.nextDeadline()});
+        std::min({proposals.nextDeadline(), reads.nextDeadline(), localReads.nextDeadline(),
+                  admin.nextDeadline(), snapshots.nextDeadline(), times.nextDeadline()});
     return std::max(first, lastExpiryAt_ + expiryInterval);
   }
   // Ends the calls whose deadline is `now` or earlier.
@@ -36,6 +39,7 @@ class WaitingCalls {
     lastExpiryAt_ = host_.now();
     proposals.expire(now, why);
     reads.expire(now, why);
+    localReads.expire(now, why);
     admin.expire(now, why, settings_.names);
     snapshots.expire(now, why);
     times.expire(now, why);
@@ -44,6 +48,7 @@ class WaitingCalls {
 
   PendingProposals proposals;
   PendingReads reads = {};
+  LocalReads localReads;
   AdminRequests admin = {};
   SnapshotRequests snapshots = {};
   TimeRequests times;

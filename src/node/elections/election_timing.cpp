@@ -30,6 +30,12 @@ void ElectionTiming::onReport(ServerId from, const SyncReport& report) {
 std::optional<Duration> ElectionTiming::roundTripTo(ServerId peer) const {
   const auto found = peers_.find(peer);
   if (found == peers_.end() || found->second.measuredOn != links_.to(peer)) return std::nullopt;
+  return lastRoundTripTo(peer);
+}
+
+std::optional<Duration> ElectionTiming::lastRoundTripTo(ServerId peer) const {
+  const auto found = peers_.find(peer);
+  if (found == peers_.end()) return std::nullopt;
   return found->second.roundTrips.transform(&RecentTimes::least);
 }
 

@@ -34,6 +34,8 @@ class ElectionTiming {
 
   // Nothing until that peer has answered on the present connection.
   std::optional<Duration> roundTripTo(ServerId peer) const;
+  // The same, also from an earlier connection.
+  std::optional<Duration> lastRoundTripTo(ServerId peer) const;
 
  private:
   struct Peer {

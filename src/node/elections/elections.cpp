@@ -14,33 +14,21 @@ bool asksForVote(const Message& message) {
          std::holds_alternative<RequestVote::Request>(message);
 }
 
-std::optional<ServerId> mostCompleteVoter(const Server& server, const ServerSet& candidates) {
-  const Leader& leader = *server.as<Leader>();
-  const auto rank = [&](ServerId id) {
-    return std::pair(leader.of(id).matchIndex.value, leader.of(id).beyond.heardAt);
-  };
-  std::optional<ServerId> best;
-  for (const ServerId id : server.configuration.allVoters() & candidates) {
-    if (!best || rank(id) > rank(*best)) best = id;
-  }
-  return best;
-}
-
 }  // namespace
 
-Elections::Elections(Host& host, const Settings& settings, Roster& roster, Server& server,
-                     Links& links, const IdentityGuard& identity,
-                     const DivergenceDetector& detector, Step step)
-    : lease(host, settings, roster, server, links),
-      liveness(host, settings, server, links, step),
-      timing(settings, server, links),
-      host_(host),
-      settings_(settings),
-      server_(server),
+Elections::Elections(const NodeParts& node, const IdentityGuard& identity,
+                     const DivergenceDetector& detector, const ClusterHealth& health)
+    : lease(node.host, node.settings, node.roster, node.server, node.links),
+      liveness(node.host, node.settings, node.server, node.links, node.step),
+      timing(node.settings, node.server, node.links),
+      handover(node, health, timing),
+      host_(node.host),
+      settings_(node.settings),
+      server_(node.server),
       identity_(identity),
       detector_(detector),
-      step_(std::move(step)),
-      crashes_(host, roster, server, links) {}
+      step_(node.step),
+      crashes_(node.host, node.roster, node.server, node.links) {}
 
 void Elections::actOnCrashes(Time now) {
   const std::optional<Timeout> hint = crashes_.turn();
@@ -64,6 +52,7 @@ Time Elections::timerDueAt() const {
 void Elections::tick(Time now, Duration syncTime) {
   timing.tick(now, syncTime);
   lease.tick();
+  handover.tick(now);
 }
 
 // The others may need a diverged member's vote, and lack entries of its log. That log is right,
@@ -100,29 +89,12 @@ void Elections::forgetLeaderIfItStands(const Envelope& envelope) {
 
 void Elections::describe(Status& status) const {
   lease.describe(status);
+  handover.describe(status);
   status.electionTimeout =
       server_.id == ServerId{0} ? settings_.electionTimeout : server_.settings.electionTimeoutMin;
   for (MemberStatus& member : status.members) {
     if (member.answers) member.roundTrip = timing.roundTripTo(member.id);
   }
-}
-
-std::optional<ServerId> bestSuccessor(const Server& server, const ServerSet& connected,
-                                      const ClusterHealth& health) {
-  const std::optional<ServerId> healthy = mostCompleteVoter(server, connected & health.healthy());
-  return healthy ? healthy : mostCompleteVoter(server, connected & health.usable());
-}
-
-std::optional<ServerId> successorWith(Index entry, const Server& server,
-                                      const ClusterHealth& health) {
-  std::optional<ServerId> best;
-  for (const ServerId voter : health.substitutesFor(server.id)) {
-    const Index match = server.as<Leader>()->of(voter).matchIndex;
-    if (match < entry || health.of(voter) == MemberHealth::FilesLost) continue;
-    best = voter;
-    entry = match;
-  }
-  return best;
 }
 
 }  // namespace raft::node

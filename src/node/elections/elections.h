@@ -6,6 +6,7 @@
 
 #include "node/elections/crash_detector.h"
 #include "node/elections/election_timing.h"
+#include "node/elections/handover.h"
 #include "node/elections/health.h"
 #include "node/elections/lease.h"
 #include "node/elections/liveness.h"
@@ -19,8 +20,8 @@ class Elections {
  public:
   using Step = std::function<const Effects&(const Input&)>;
 
-  Elections(Host& host, const Settings& settings, Roster& roster, Server& server, Links& links,
-            const IdentityGuard& identity, const DivergenceDetector& detector, Step step);
+  Elections(const NodeParts& node, const IdentityGuard& identity,
+            const DivergenceDetector& detector, const ClusterHealth& health);
 
   void onRefused(LinkId link) { crashes_.onRefused(link); }
   // Call both in each turn of an admitted member. They give the server its timeouts.
@@ -39,6 +40,7 @@ class Elections {
   Lease lease;
   Liveness liveness;
   ElectionTiming timing;
+  Handover handover;
 
  private:
   Time timerDueAt() const;
@@ -54,12 +56,5 @@ class Elections {
   TieBreaker ties_{host_, server_};
   Time hadLeaderAt_ = host_.now();  // the start time, until there is a leader
 };
-
-// The connected voter to which a leader should hand over.
-std::optional<ServerId> bestSuccessor(const Server& server, const ServerSet& connected,
-                                      const ClusterHealth& health);
-// The same for a leader that cannot read that entry, since only a leader sends snapshots.
-std::optional<ServerId> successorWith(Index entry, const Server& server,
-                                      const ClusterHealth& health);
 
 }  // namespace raft::node

@@ -36,6 +36,7 @@ void Bootstrapper::tick() {
   alarms_.set(Error::Code::BootstrapWaits, lasts ? obstacle : "");
   watchContacts();
   watchOwnAddress();
+  watchStandbyRefusal();
 }
 
 // Returns what it waits for, if an operator may have to act.
@@ -54,7 +55,7 @@ std::string Bootstrapper::tryToCreate() {
                  ". To join that cluster, add that address to the list. To create a new one, ",
                  "remove those members there, or use other addresses.");
   }
-  const Links::Answer own = {roster_.self, links_.ownProcess()};
+  const Links::Answer own = {roster_.self, links_.ownProcess(), settings_.standby};
   std::vector<MemberRecord> founders;
   std::string restorer;
   for (const std::string& address : listed) {
@@ -72,9 +73,11 @@ std::string Bootstrapper::tryToCreate() {
     if (std::ranges::count(founders, answer->peer.identity, &MemberRecord::identity) != 0) {
       return words(waits, address, " has a copy of another member's data directory. Empty it.");
     }
+    if (answer->asksAsStandby) continue;  // it joins afterwards
     founders.push_back(answer->peer);
     if (restorer.empty() && answer->process.bootstrapsFromBackup) restorer = address;
   }
+  if (founders.empty()) return words(waits, option, " names only standbys. Add the voters.");
   isRestoreDue_ = restorer == settings_.address;
   if (restorer.empty() && founders.front() == roster_.self)
     createCluster(roster_, std::move(founders), hashOf(host_.nonce()));
@@ -128,6 +131,15 @@ void Bootstrapper::watchOwnAddress() {
                   "It replaces that member as soon as the others have a majority. If a majority "
                   "has lost its data, or all others are being removed, run ",
                   names.recover, " at a survivor (", names.manual, ")."));
+}
+
+// Members that have just started refuse for a moment. The alarm lasts through a silence.
+void Bootstrapper::watchStandbyRefusal() {
+  if (roster_.self.id != ServerId{0}) return alarms_.set(Error::Code::StandbyRefused, {});
+  const std::string why = links_.standbyRefusal();
+  ticksOfRefusal_ = why.empty() ? 0 : ticksOfRefusal_ + 1;
+  if (ticksOfRefusal_ / heartbeatsPerTimeout < timeoutsUntilUnresponsive) return;
+  alarms_.set(Error::Code::StandbyRefused, words("This standby cannot join yet: ", why, "."));
 }
 
 // If two folders have one id, the one with entries and with other members behind it goes on. So a

@@ -37,6 +37,7 @@ class Bootstrapper {
  private:
   void watchContacts();
   void watchOwnAddress();
+  void watchStandbyRefusal();
   std::string tryToCreate();
 
   Host& host_;
@@ -49,6 +50,7 @@ class Bootstrapper {
   std::string unlistedOwner_ = {};        // see Links; it counts until the next time
   Time ownedUntil_ = {};
   std::int64_t ticksOfObstacle_ = 0;
+  std::int64_t ticksOfRefusal_ = 0;
   Time standNotBefore_ = {};
   bool mayStand_ = false;
   bool isRestoreDue_ = false;

@@ -139,7 +139,9 @@ void Handshake::greetAgain() {
   if (hasGreeted() && !isRefused()) greet(helloOf(context_.roster));
 }
 
-void Handshake::greet(const Hello& hello) {
+// An earlier release would admit a standby as any other member, and give it a vote.
+void Handshake::greet(Hello hello) {
+  if (context_.asksAsStandby()) hello.oldestVersion = standbyProtocol;
   packets_.emplace_back(hello);
   greetedAs_ = hello.from.id;
   report();

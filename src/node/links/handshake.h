@@ -50,6 +50,9 @@ class Handshake {
     const Roster& roster;
     // The packets that follow each Hello, for a peer with that protocol.
     std::function<std::vector<Packet>(std::uint32_t protocol)> reports;
+    bool hasStandbyOption = false;
+
+    bool asksAsStandby() const { return hasStandbyOption && roster.self.id == ServerId{0}; }
   };
 
   // The context must outlive it.
@@ -83,7 +86,7 @@ class Handshake {
 
  private:
   Next awaitProcess();
-  void greet(const Hello& hello);
+  void greet(Hello hello);
   void report();
   void refusePassword();
 

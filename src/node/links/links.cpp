@@ -112,7 +112,7 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
       if (!link.dialledAddress.empty()) succession_.onAnswer(link.dialledAddress, it);
       return true;
     } else {
-      if constexpr (std::same_as<Kind, VersionReport>) link.versions = it;
+      link.note(it);
       if (handshake.state() == Handshake::State::Opening) return false;
       if (!handshake.isPeer()) return true;
       if constexpr (std::same_as<Kind, FirstLogEnd>) link.hasFirstLogEnd = true;
@@ -129,6 +129,8 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
 // The clock precedes any vote, so a new leader knows the clocks of a majority.
 std::vector<Packet> Links::reportsFor(std::uint32_t protocol) const {
   std::vector<Packet> reports;
+  if (protocol >= standbyProtocol && handshakes_.asksAsStandby())
+    reports.emplace_back(StandbyRequest{});
   if (protocol >= identityProtocol) reports.emplace_back(process_);
   if (protocol >= versionedProtocol) reports.emplace_back(ownVersions());
   if (protocol < clockProtocol) return reports;

@@ -41,6 +41,7 @@ class Links {
   struct Answer {
     MemberRecord peer;
     ProcessReport process;
+    bool asksAsStandby = false;
   };
 
   Links(Host& host, wal::Folder& folder, Succession succession, const Settings& settings,
@@ -73,6 +74,11 @@ class Links {
   // The connected peers that ask to be admitted, and know the version in force. None while another
   // cluster answers.
   std::vector<MemberRecord> newcomers() const;
+  bool asksAsStandby(const MemberRecord& newcomer) const;
+  // Tells each such newcomer why it is not admitted. `why` runs only if there is one.
+  void refuseStandbys(const std::function<std::string()>& why);
+  // For a standby that is not admitted: the reason, if a member has one.
+  std::string standbyRefusal() const;
   // The highest version that all of those that ask allow.
   MachineVersion versionOfNewcomers() const;
   // Only a connection that this member has dialled shows who is at an address.
@@ -126,8 +132,16 @@ class Links {
     Time lastSentAt = {};
     std::optional<VersionReport> versions = {};
     bool hasFirstLogEnd = false;  // the peer has sent its FirstLogEnd
-    std::string in = {};          // an incomplete frame
+    bool asksAsStandby = false;
+    std::string standbyRefusal = {};  // the last one that either side has sent
+    std::string in = {};              // an incomplete frame
     std::string out = {};
+
+    // These packets may come before a verdict.
+    void note(const VersionReport& it) { versions = it; }
+    void note(const StandbyRequest&) { asksAsStandby = true; }
+    void note(const StandbyRefusal& it) { standbyRefusal = it.why.substr(0, maxProblemBytes); }
+    void note(const auto&) {}
 
     const MemberRecord& peer() const { return handshake.hello().from; }
     bool speaks(std::uint32_t protocol) const { return handshake.hello().version >= protocol; }
@@ -187,7 +201,8 @@ class Links {
   Random random_;
   const Callbacks callbacks_;
   const ProcessReport process_;
-  const Handshake::Context handshakes_{host_, roster_, std::bind_front(&Links::reportsFor, this)};
+  const Handshake::Context handshakes_{host_, roster_, std::bind_front(&Links::reportsFor, this),
+                                       settings_.standby};
   const Time startedAt_ = host_.now();
   std::map<ServerId, Time> lastHeardAt_ = {};
   LinkId lastId_ = 0;

@@ -196,4 +196,29 @@ void Links::noteDispute(const Hello& hello) {
   disputedUntil_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
 }
 
+bool Links::asksAsStandby(const MemberRecord& newcomer) const {
+  return std::ranges::any_of(links_, [&](const auto& it) {
+    return it.second.asksAsStandby && it.second.peer().identity == newcomer.identity;
+  });
+}
+
+void Links::refuseStandbys(const std::function<std::string()>& why) {
+  for (auto& [id, link] : links_) {
+    if (!link.isNewcomer() || !link.asksAsStandby || link.standbyRefusal == why()) continue;
+    link.standbyRefusal = why();
+    append(link, StandbyRefusal{link.standbyRefusal});
+    if (link.standbyRefusal.empty()) continue;
+    reportOnce(event::PeerRefused{link.peer().address, "it is a standby, but " + why()});
+  }
+}
+
+std::string Links::standbyRefusal() const {
+  for (const auto& [id, link] : links_) {
+    if (!handshakes_.asksAsStandby() || !link.isWaiting()) continue;
+    if (!link.speaks(standbyProtocol)) return lacksStandbys(link.peer().address);
+    if (!link.standbyRefusal.empty()) return link.standbyRefusal;
+  }
+  return {};
+}
+
 }  // namespace raft::node

@@ -103,7 +103,8 @@ std::optional<Links::Answer> Links::answerAt(const std::string& address) const {
         host_.now() - link.lastReceivedAt <= timeoutsUntilUnresponsive * settings_.electionTimeout;
     const bool isOpen = isRecent && (link.isWaiting() || link.isNewcomer());
     const std::optional<ProcessReport>& process = link.handshake.process();
-    if (isOpen && process && link.dialledAddress == address) return Answer{link.peer(), *process};
+    if (isOpen && process && link.dialledAddress == address)
+      return Answer{link.peer(), *process, link.asksAsStandby};
   }
   return std::nullopt;
 }

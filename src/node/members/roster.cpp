@@ -66,6 +66,10 @@ std::string whyListsAreInvalid(const Settings& settings) {
     return words("A member with an empty directory takes ", names.cluster, " or ", names.join,
                  ", not both.");
   }
+  if (settings.standby && !settings.cluster.empty()) {
+    return words("A standby cannot create a cluster. With ", names.standby,
+                 ", name the members in ", names.bootstrap, " or ", names.join, ".");
+  }
   std::vector<std::string> addresses = bootstraps ? settings.bootstrap : settings.cluster;
   std::ranges::sort(addresses);
   if (const auto twice = std::ranges::adjacent_find(addresses); twice != addresses.end()) {

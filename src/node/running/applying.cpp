@@ -4,6 +4,20 @@
 
 namespace raft::node {
 
+// Only for a local read, since the directory may be ahead of a restored cluster. Listeners see each
+// commit as the effect of a step, so this one goes with an input that changes nothing.
+void RunningNode::restoreCommit(Index stored) {
+  if (server_.isLeader() || stored <= server_.commitIndex) return;
+  const Input nothing = Propose{};
+  server_.step(host_.now(), nothing, effects_);
+  effects_.tell(CommitAdvanced{.before = server_.commitIndex, .after = stored});
+  const Index first = server_.lastApplied + 1;
+  effects_.apply = {.first = first, .entries = server_.log.between(first, stored)};
+  server_.commitIndex = server_.lastApplied = stored;
+  host_.stepped(nothing, effects_, server_);
+  dispatchEffects();
+}
+
 // An entry may take long, so the peers and the disk first get their work.
 void RunningNode::applyCommitted() {
   applier_.setLimit(announcer_.announce());

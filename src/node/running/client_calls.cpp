@@ -18,13 +18,24 @@ std::unexpected<Error> overloaded() {
                  "Too many calls are pending at this member. Try again later.");
 }
 
+Callback<ServerId> withoutId(Callback<> done) {
+  return [done = std::move(done)](const Result<ServerId>& result) {
+    done(result ? Result<>() : Result<>(std::unexpected(result.error())));
+  };
+}
+
 }  // namespace
 
+// Why this member takes no command or read of a client now.
+std::optional<Reason> RunningNode::whyNotServing() const {
+  if (phase_ != Phase::Running) return reporter_.whyStopped();
+  if (detector_.hasDiverged()) return reporter_.whyDiverged();
+  const Reason& why = guard_.bootstrapper.whyNotServing();
+  return why.text.empty() ? std::nullopt : std::optional(why);
+}
+
 void RunningNode::propose(std::string command, Time deadline, Callback<std::string> done) {
-  if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
-  if (detector_.hasDiverged()) return done(refuse(reporter_.whyDiverged()));
-  if (const Reason& why = guard_.bootstrapper.whyNotServing(); !why.text.empty())
-    return done(refuse(why));
+  if (const std::optional<Reason> why = whyNotServing()) return done(refuse(*why));
   if (command.size() > maxCommandBytes) {
     return done(
         notDone(Error::Code::TooLarge, words("The command has ", command.size(),
@@ -37,9 +48,14 @@ void RunningNode::propose(std::string command, Time deadline, Callback<std::stri
 }
 
 void RunningNode::read(Time deadline, Callback<> done) {
-  const Reason& why = guard_.bootstrapper.whyNotServing();
-  if (phase_ == Phase::Running && !why.text.empty()) return done(refuse(why));
+  if (const std::optional<Reason> why = whyNotServing()) return done(refuse(*why));
   addRead(deadline, std::move(done));
+}
+
+void RunningNode::readLocal(const ReadBounds& bounds, Time deadline, Callback<> done) {
+  if (const std::optional<Reason> why = whyNotServing()) return done(refuse(*why));
+  if (calls_.localReads.size() >= host_.budgets().pendingReads) return done(overloaded());
+  calls_.localReads.add(bounds, deadline, std::move(done));
 }
 
 // A doubtful state must not replace a good backup, either.
@@ -68,9 +84,13 @@ void RunningNode::add(std::string address, Time deadline, Callback<ServerId> don
 
 void RunningNode::remove(ServerId id, Time deadline, Callback<> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
-  calls_.admin.remove(id, deadline, [done = std::move(done)](const Result<ServerId>& result) {
-    done(result ? Result<>() : Result<>(std::unexpected(result.error())));
-  });
+  calls_.admin.remove(id, deadline, withoutId(std::move(done)));
+  tickAt_ = retryMembershipAt_ = {};
+}
+
+void RunningNode::promote(ServerId id, Time deadline, Callback<> done) {
+  if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
+  calls_.admin.promote(id, deadline, withoutId(std::move(done)));
   tickAt_ = retryMembershipAt_ = {};
 }
 
@@ -135,7 +155,8 @@ void RunningNode::forwardCalls() {
 }
 
 bool RunningNode::canServeRead() const {
-  return applier_.isMachineAvailable() && calls_.reads.canServe(applier_.lastApplied());
+  return applier_.isMachineAvailable() &&
+         (calls_.reads.canServe(applier_.lastApplied()) || calls_.localReads.canServe());
 }
 
 // Many short reads must not add up to a long turn.
@@ -143,7 +164,8 @@ void RunningNode::serveReads() {
   if (!canServeRead()) return;
   const Time until = host_.now() + applyTimeBudget;
   do {
-    calls_.reads.serveNext();
+    if (calls_.reads.canServe(applier_.lastApplied())) calls_.reads.serveNext();
+    if (calls_.localReads.canServe()) calls_.localReads.serveNext();
   } while (canServeRead() && host_.now() < until);
 }
 

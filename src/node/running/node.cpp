@@ -59,6 +59,7 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
       random_{seed},
       roster_(std::move(recovered.roster)),
       table_(recovered.state.members()),
+      standbys_(recovered.state.standbys()),
       durable_(recovered.log.state()),
       links_(host, folder,
              Succession(host, atStart_, roster_, std::move(recovered.predecessors),
@@ -77,29 +78,27 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
            [this](const Input& input) { step(input); }),
       detector_(host, settings_, roster_, server_, links_, applier_,
                 storage_.transfers.provenance()),
+      guard_(parts_, durable_, table_,
+             [this](Callback<> done) {
+               addRead(host_.now() + settings_.electionTimeout,
+                       elections_.lease.bypassUntil(std::move(done)));
+             }),
       inbox_(
-          settings_, host.budgets(), clock_, server_, links_, health_, random_,
+          settings_, host.budgets(), clock_, server_, links_, health_, elections_.handover, random_,
           {.step = std::bind_front(&RunningNode::step, this),
            .ownReadConfirmed = [this](std::uint64_t requestId,
                                       Index index) { calls_.reads.onResponse(requestId, index); },
-           .confirmByLease = [this] { return elections_.lease.confirmRead(); }}),
-      guard_(parts_, durable_, table_, [this](Callback<> done) {
-        addRead(host_.now() + settings_.electionTimeout,
-                elections_.lease.bypassUntil(std::move(done)));
-      }) {
+           .confirmByLease = [this] { return elections_.lease.confirmRead(); }}) {
   onVersionInForce(applier_.lastApplied());
   // The machine's commit may have overtaken the member file. Known addresses may be later ones.
   if (applier_.keepsState()) mergeTable(roster_, table_, knownIdsOf(roster_));
-  if (roster_.self.id != ServerId{0}) {
-    startServer();
-  } else {
-    host_.report(event::AwaitingAdmission{});
-  }
+  roster_.self.id != ServerId{0} ? startServer() : host_.report(event::AwaitingAdmission{});
 }
 
 Storage::Callbacks RunningNode::storageCallbacks() {
   const auto handOver = [this](Index entry) {
-    if (const auto next = successorWith(entry, server_, health_)) inbox_.transferLeadership(*next);
+    if (const auto next = elections_.handover.successorWith(entry))
+      inbox_.transferLeadership(*next);
   };
   return {.send = [this](const Envelope& envelope) { send(envelope); },
           .sendWhole = [this](const Envelope& whole) { elections_.liveness.send(whole); },
@@ -212,6 +211,7 @@ void RunningNode::onTableChanged() {
   // After a change, the next step of a membership change may follow at once.
   if (table_ != applier_.state().members()) retryMembershipAt_ = {};
   table_ = applier_.state().members();
+  standbys_ = applier_.state().standbys();
   mergeTable(roster_, table_, links_.connected());
 }
 
@@ -239,6 +239,7 @@ void RunningNode::advance() {
     elections_.actOnCrashes(now);
     readQuorum_.turn(now);
     elections_.standIfDue(now);
+    if (calls_.localReads.size() != 0) restoreCommit(calls_.localReads.storedCommit());
     storage_.window.turn();
     applyCommitted();
     if (isActive()) guard_.closeIfStale();
@@ -251,6 +252,8 @@ void RunningNode::advance() {
     if (!calls_.admin.empty()) calls_.admin.advance(view(), nullptr);
     storage_.space.turn();
     reporter_.reportChanges();
+  } else {
+    serveReads();
   }
   if (now >= calls_.nextExpiry()) calls_.expire(now, reporter_.whyLate());
   forwardCalls();
@@ -283,6 +286,7 @@ void RunningNode::tick() {
   if (!isActive()) return;
   watchHealth(now);
   reporter_.tick(now);
+  age_.tick(applier_.lastApplied());
   storage_.compact(clock_.now(), clock_.runningTime());
   reconcileMembers();
   detector_.followConnections();
@@ -299,10 +303,10 @@ void RunningNode::watchHealth(Time now) {
   storage_.space.setFailing(health_.with(CannotWrite) | health_.with(DiskStalled));
   if (!server_.isLeader()) return;
   // A probe must not use up the reserves.
-  if (elections_.timing.takeDueProbe(now, health_.healthy()) &&
-      storage_.space.fullMembers().empty())
+  if (elections_.timing.takeDueProbe(now, health_.healthy() - standbys_) &&
+      (storage_.space.fullMembers() - standbys_).empty())
     forwarder_.submit(diskProbe);
-  inbox_.yieldIfUnhealthy(now);
+  if (const auto next = elections_.handover.takeDueSuccessor(now)) inbox_.transferLeadership(*next);
 }
 
 void RunningNode::reconcileMembers() {
@@ -320,6 +324,7 @@ void RunningNode::reconcileMembers() {
   const Time now = host_.now();
   if (calls_.admin.hasProvenRemoval()) retryMembershipAt_ = {};
   if (now < retryMembershipAt_ || !forwarder_.route().exists()) return;
+  links_.refuseStandbys([this] { return whyNoStandby(view()); });
   const std::optional<machine::Payload> registration = nextRegistration(view());
   const std::optional<machine::FinishRemoval> removal = nextFinishedRemoval(view());
   if (registration) forwarder_.submit(*registration);
@@ -342,6 +347,10 @@ Status RunningNode::status() const {
   status.isStopped = isStopped();
   health_.describe(status);
   elections_.describe(status);
+  for (MemberStatus& member : status.members) {
+    member.isStandby = standbys_.contains(member.id) && !member.isVoter;
+    member.lagTime = age_.of(member.id);
+  }
   status.logRoom = storage_.space.logRoom();
   status.replacements = guard_.identity.replacements();
   return status;

@@ -46,6 +46,12 @@ void RunningNode::handleReport([[maybe_unused]] LinkId link, [[maybe_unused]] Se
   } else if constexpr (std::same_as<Kind, StatusReport> || std::same_as<Kind, ProblemReport>) {
     reporter_.onPeerReport(link, from, it);
     health_.onProblem(link, from, reporter_.problemCodeOf(from));
+    if constexpr (std::same_as<Kind, StatusReport>)
+      elections_.handover.onApplied(from, it.own.lastApplied);
+  } else if constexpr (requires { elections_.handover.receive(link, from, it); }) {
+    elections_.handover.receive(link, from, it);
+  } else if constexpr (requires { age_.receive(link, from, it); }) {
+    age_.receive(link, from, it);
   } else if constexpr (requires { elections_.lease.receive(from, it); }) {
     elections_.lease.receive(from, it);
   } else if constexpr (std::same_as<Kind, HealthReport>) {
@@ -77,7 +83,7 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       announcer_.onClientsAt(from);
       if (inbox_.leads(it.term)) inbox_.requestReadIndex(from, link, it.requestId);
     } else if constexpr (std::same_as<Kind, TransferRequest>) {
-      if (inbox_.leads(it.term)) inbox_.transferLeadership(it.to);
+      if (inbox_.leads(it.term)) inbox_.transferLeadership(it.to, true);
     } else if constexpr (std::same_as<Kind, SetTimeRequest>) {
       if (inbox_.leads(it.term)) inbox_.setTime(it.requestId);
     } else if constexpr (std::same_as<Kind, PromoteRequest>) {

@@ -76,6 +76,8 @@ class RunningNode final : public Node {
   void propose(std::string command, Time deadline, Callback<std::string> done) override;
   void read(Time deadline, Callback<> done) override;
   void readForBackup(Time deadline, Callback<> done) override;
+  void readLocal(const ReadBounds& bounds, Time deadline, Callback<> done) override;
+  void promote(ServerId id, Time deadline, Callback<> done) override;
   void add(std::string address, Time deadline, Callback<ServerId> done) override;
   void remove(ServerId id, Time deadline, Callback<> done) override;
   void transfer(std::optional<ServerId> to, Time deadline, Callback<ServerId> done) override;
@@ -94,8 +96,16 @@ class RunningNode final : public Node {
   // node.cpp
   bool isActive() const { return phase_ < Phase::Saving; }
   ClusterView view() const {
-    return {roster_, table_, applier_.lastApplied(), server_, links_, detector_.diverged(),
-            health_};
+    return {roster_,
+            table_,
+            standbys_,
+            applier_.lastApplied(),
+            server_,
+            links_,
+            detector_.diverged(),
+            health_,
+            settings_.names,
+            host_.serviceSettings.versionWithStandbys};
   }
   Storage::Callbacks storageCallbacks();
   void startServer();
@@ -124,6 +134,7 @@ class RunningNode final : public Node {
   // applying.cpp
   Applier::Callbacks applierCallbacks();
   void onSnapshotLoaded();
+  void restoreCommit(Index stored);
   void applyCommitted();
   Time applyingDueAt() const;
 
@@ -132,6 +143,7 @@ class RunningNode final : public Node {
   void close(const Reason& why);
 
   // client_calls.cpp
+  std::optional<Reason> whyNotServing() const;
   void withdraw();
   void forwardCalls();
   bool canServeRead() const;
@@ -148,6 +160,7 @@ class RunningNode final : public Node {
   Random random_;
   Roster roster_;
   std::vector<MemberRecord> table_;  // a copy, because a worker may be using the replicated state
+  ServerSet standbys_;               // likewise
   Persistent durable_;               // until the server starts
   Server server_ = {};               // the id is 0 until this member is admitted
   Effects effects_ = {};             // from the last step
@@ -162,6 +175,7 @@ class RunningNode final : public Node {
                          folder_,
                          atStart_,
                          roster_,
+                         standbys_,
                          server_,
                          links_,
                          applier_,
@@ -173,6 +187,8 @@ class RunningNode final : public Node {
   Storage storage_{parts_, *logFolder_, snapshotFolder_, storageCallbacks()};
   DivergenceDetector detector_;
   ClusterHealth health_{settings_, server_, links_, log_, detector_.diverged()};
+  IdentityGuard guard_;
+  Elections elections_{parts_, guard_, detector_, health_};
   RemovalGuard removals_;
   LeaderInbox inbox_;
   Forwarder forwarder_{server_, links_, inbox_};
@@ -181,10 +197,10 @@ class RunningNode final : public Node {
   CommitAnnouncer announcer_{host_, settings_, server_, links_};
   ReadQuorum readQuorum_{host_, server_, links_};
   CommitWatch commits_{host_, settings_, server_, alarms_};
-  IdentityGuard guard_;
-  Elections elections_{host_, settings_, roster_, server_, links_, guard_, detector_, parts_.step};
+  StateAge age_{host_, settings_, server_, links_};
 
-  WaitingCalls calls_{host_, settings_, random_};
+  WaitingCalls calls_{host_, settings_, random_,
+                      LocalReads(parts_, age_, std::bind_front(&RunningNode::addRead, this))};
 
   Phase phase_ = Phase::Running;
   Time stopAt_ = Time::max();

@@ -7,6 +7,7 @@ namespace raft::node {
 void RunningNode::stop() {
   if (phase_ != Phase::Running) return;
   phase_ = Phase::Stopping;
+  elections_.handover.onStopping();
   stopAt_ = host_.now() + timeoutsToStop * (settings_.electionTimeout + log_.syncTime());
 }
 
@@ -14,9 +15,9 @@ void RunningNode::stop() {
 // timeout (thesis §3.10). It stays until it hears of its successor, which may need its vote.
 void RunningNode::continueShutdown() {
   const bool hasCalls = calls_.hasClients();
-  const bool hasSuccessor = server_.isLeader() && inbox_.successor();
+  const bool hasSuccessor = server_.isLeader() && elections_.handover.successor();
   const bool awaitsLeader = reporter_.awaitsSuccessor();
-  if (hasSuccessor) inbox_.transferLeadership(0);
+  if (hasSuccessor && !elections_.handover.awaitsBetterSuccessor()) inbox_.transferLeadership(0);
   const bool isDone = !hasSuccessor && !awaitsLeader && !(hasCalls && forwarder_.route().exists());
   if (isDone || host_.now() >= stopAt_) close({Error::Code::Stopped});
 }

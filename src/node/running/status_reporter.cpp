@@ -20,7 +20,8 @@ bool isWarning(const Alarm& alarm) {
 
 bool keepsEmptyMemberOut(const Alarm& alarm) {
   using enum Error::Code;
-  return alarm.code == AddressTaken || alarm.code == BootstrapWaits || alarm.code == OtherCluster;
+  return alarm.code == AddressTaken || alarm.code == BootstrapWaits || alarm.code == OtherCluster ||
+         alarm.code == StandbyRefused;
 }
 
 }  // namespace

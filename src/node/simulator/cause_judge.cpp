@@ -86,6 +86,10 @@ bool CauseJudge::hasCause(const SimulatedMember& member, Error::Code code) {
     case Replaced:
     case Stale:
     case MixedHistories: return hasMixUp_ && isDisturbed;
+    case StandbyRefused:
+      return isDisturbed || std::ranges::any_of(cluster_.members, [](const SimulatedMember& it) {
+               return it.settings.maxVersion.has_value();
+             });
     case BootstrapWaits:
       if (hasRarePings(cluster_, member)) return true;
       [[fallthrough]];

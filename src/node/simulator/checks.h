@@ -38,6 +38,9 @@ class Checks {
   // Checks that the history is linearizable. Call it once, at the end.
   void finish();
 
+  // How many commands the entries up to that one have, of those that any member has applied.
+  std::uint64_t commandsUpTo(Index index) const;
+
   // The highest version to which a leader has proposed to raise.
   MachineVersion highestRaise() const { return highestRaise_; }
   // Runs within the step of a leader that proposes a higher version than any before.

@@ -176,7 +176,8 @@ void Faults::removeMember() {
   SimulatedMember& member = victim();
   const ServerId id = member.status().id;
   const auto othersStay = std::ranges::any_of(cluster_.members, [&](const SimulatedMember& other) {
-    return &other != &member && !other.mayStop && other.status().id != ServerId{0};
+    return &other != &member && !other.mayStop && other.status().id != ServerId{0} &&
+           !swarm_.standbys.hasJoinedAsStandby(other);
   });
   if (!contact || id == ServerId{0} || !othersStay || hasCorrupted_ || hasLosses_) return;
   member.mayStop = true;

@@ -75,6 +75,8 @@ class Faults : private Nemesis {
 
   // faults_of_members.cpp
   void addLearner();
+  void addStandby();
+  void leaveLeaderWith(const SimulatedMember& leader, const SimulatedMember& learner);
   void wipeDisk();
   void wipeDuringBootstrap();
   void emptyStrandedFounders();

@@ -54,13 +54,39 @@ void Faults::addLearner() {
   timeline_.note(
       words(learner.name(), " joins, and ", absent.name(), " is away for ", stay / 1ms, " ms"));
   cluster_.isolate(absent, stay);
-  timeline_.after(stay - (stay / 100), [this, leader, &learner] {
-    if (isOver()) return;
-    const Duration cut = drawDuration(leader->name() + " reaches only " + learner.name());
-    for (const SimulatedMember& other : cluster_.members) {
-      if (&other == leader || &other == &learner) continue;
-      cluster_.separate(*leader, other, cut);
-      cluster_.separate(learner, other, cut);
+  timeline_.after(stay - (stay / 100),
+                  [this, leader, &learner] { leaveLeaderWith(*leader, learner); });
+}
+
+void Faults::leaveLeaderWith(const SimulatedMember& leader, const SimulatedMember& learner) {
+  if (isOver()) return;
+  const Duration cut = drawDuration(leader.name() + " reaches only " + learner.name());
+  for (const SimulatedMember& other : cluster_.members) {
+    if (&other == &leader || &other == &learner) continue;
+    cluster_.separate(leader, other, cut);
+    cluster_.separate(learner, other, cut);
+  }
+}
+
+// Once it is admitted, the standby loses its option, and is left alone with the leader or promoted.
+void Faults::addStandby() {
+  if (cluster_.members.size() > 5) return;
+  const std::vector<std::string> others = cluster_.addresses();
+  SimulatedMember& standby = cluster_.newMember();
+  timeline_.note(standby.name() + " is a new standby");
+  standby.settings.join = others;
+  standby.settings.standby = true;
+  manage(standby);
+  timeline_.after(timeline_.upTo(end_ - timeline_.now()), [this, &standby] {
+    SimulatedMember* contact = awakeMember();
+    if (contact == nullptr || standby.lastId() == ServerId{0}) return;
+    standby.settings.standby = false;
+    contact->add(standby.settings.address, 1s);
+    if (swarm_.strikes("promotion")) {
+      swarm_.standbys.onPromotion(standby.lastId());
+      contact->promote(standby.lastId(), timeline_.upTo(2s));
+    } else if (const SimulatedMember* leader = cluster_.leader()) {
+      leaveLeaderWith(*leader, standby);
     }
   });
 }

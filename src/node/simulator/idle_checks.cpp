@@ -44,8 +44,9 @@ void checkThatBudgetsAreWhole(Cluster& cluster, const std::vector<SimulatedMembe
 void checkLongRead(Cluster& cluster, const std::vector<SimulatedMember*>& members) {
   Timeline& timeline = cluster.timeline;
   SimulatedMember* leader = cluster.leader();
-  const auto staysAsItIs = [](const SimulatedMember* each) {
-    return each->isAwake() && !each->mayStop && !each->mayDiffer;
+  const auto staysAsItIs = [leader](const SimulatedMember* each) {
+    return each->settings.priority <= leader->settings.priority && each->isAwake() &&
+           !each->mayStop && !each->mayDiffer;
   };
   if (leader == nullptr || !std::ranges::all_of(members, staysAsItIs)) return;
   const Term term = leader->status().term;

@@ -77,10 +77,12 @@ class SimulatedMember final : private Host, private Endpoint {
                                  const std::function<void()>& then = {});
   // For a run with a judge of its own.
   void callUnchecked(const ClientRequest& request, Duration timeout, Callback<std::string> then);
+  void readLocal(const ReadBounds& bounds, Duration timeout, Callback<> then);
   // Runs `use` between two turns, also in a pause. What the node sends leaves at once.
   void useNode(const std::function<void(Node&)>& use);
   FutureResult<ServerId> add(const std::string& address, Duration timeout);
   FutureResult<void> remove(ServerId id, Duration timeout);
+  FutureResult<void> promote(ServerId id, Duration timeout);
   FutureResult<ServerId> transfer(std::optional<ServerId> to, Duration timeout);
   FutureResult<Index> snapshot(Duration timeout);
   FutureResult<void> setTime(Duration timeout);

@@ -83,6 +83,11 @@ void SimulatedMember::callUnchecked(const ClientRequest& request, Duration timeo
   });
 }
 
+void SimulatedMember::readLocal(const ReadBounds& bounds, Duration timeout, Callback<> then) {
+  const Time deadline = ownTime(timeline_.now() + timeout);
+  process_->node->readLocal(bounds, deadline, trackCall<void>(deadline, std::move(then)));
+}
+
 void SimulatedMember::useNode(const std::function<void(Node&)>& use) {
   use(*process_->node);
   flush();
@@ -101,6 +106,13 @@ FutureResult<void> SimulatedMember::remove(ServerId id, Duration timeout) {
   FutureResult<void> answer;
   process_->node->remove(id, deadline,
                          storeResultIn(answer, deadline, "remove " + std::to_string(id.value)));
+  return answer;
+}
+
+FutureResult<void> SimulatedMember::promote(ServerId id, Duration timeout) {
+  const Time deadline = ownTime(timeline_.now() + timeout);
+  FutureResult<void> answer;
+  process_->node->promote(id, deadline, storeResultIn(answer, deadline, words("promote ", id)));
   return answer;
 }
 

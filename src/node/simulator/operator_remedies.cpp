@@ -40,6 +40,12 @@ bool awaitsLastMember(const std::vector<Volume*>& volumes, Volume& survivor) {
 
 std::uint64_t clusterAt(const Volume* volume) { return volume->member.status().cluster; }
 
+// Clones of empty directories can found a second cluster with the same id.
+bool isListedBy(const Volume* lister, const Volume* volume) {
+  return std::ranges::count(lister->member.status().members, volume->member.settings.address,
+                            &MemberStatus::address) != 0;
+}
+
 }  // namespace
 
 void Operator::repair() {
@@ -147,7 +153,9 @@ void Operator::carryOutRemedies(const std::vector<Volume*>& volumes,
   }
   for (Volume* volume : volumes) {
     // "Replace the member." "Keep one member's directory, and start the others with empty ones."
-    const bool isOfOther = isAdmitted(volume) && clusterAt(volume) != clusterAt(*kept);
+    const bool isOfOther =
+        isAdmitted(volume) && (clusterAt(volume) != clusterAt(*kept) ||
+                               (seesOther(volume) && !isListedBy(*kept, volume)));
     const bool isLeftOut = isAdmitted(volume) && !serves(volume) && volume != *kept &&
                            (seesOther(volume) || lacksQuorum(volume) ||
                             volume->member.status().problemCode == Error::Code::Replaced);

@@ -5,6 +5,8 @@
 
 #include "node/members/stored.h"
 #include "node/simulator/members_fixture.h"
+#include "node/wire/frame.h"
+#include "raft/wire.h"
 
 namespace raft::node::simulator::restored_test {
 namespace {
@@ -144,6 +146,18 @@ TEST_F(Restored, AnUndoneMembershipChangeRaisesAnAlarmAndAdmitsNobody) {
   EXPECT_TRUE(std::ranges::any_of(restored, isMixed));
 }
 
+void dropTimeoutNow(std::string& frames) {
+  const std::string all = std::exchange(frames, {});
+  for (std::string_view rest = all, before = all; !rest.empty(); before = rest) {
+    const auto body = takeFrame(rest, maxFrameBytes).value().value_or("");
+    const Packet packet = wire::valueOf<Packet>(body).value_or(Ping{});
+    const auto* rpc = std::get_if<Rpc>(&packet);
+    if (!rpc ||
+        !std::holds_alternative<TimeoutNow::Request>(decodeEnvelope(rpc->envelope)->message))
+      frames += before.substr(0, before.size() - rest.size());
+  }
+}
+
 // The earlier copy needs the vote of the leaving member, which has a later log and may not stand.
 TEST_F(Members, ALeavingMemberNamesTheRemedyIfTheVotersHaveLostItsRemoval) {
   SimulatedMember& leaving = leader();
@@ -153,6 +167,7 @@ TEST_F(Members, ALeavingMemberNamesTheRemedyIfTheVotersHaveLostItsRemoval) {
   ASSERT_TRUE(cluster.await(leaving.remove(third.status().id, 5s)));
   timeline.run(1s);
   SimulatedMember& earlier = cluster.copyOf(staying);
+  leaving.onSend = dropTimeoutNow;  // so that it commits its own removal
   leaving.remove(leaving.status().id, 5s);
   ASSERT_TRUE(eventually([&] { return leaving.status().role != RoleName::Leader; }));
   staying.crash(Crash::Kill);

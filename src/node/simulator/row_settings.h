@@ -84,6 +84,10 @@ inline void timeouts(Cluster&, SimulatedMember& member, Random) {
   member.timeoutDraws = {150ms, 300ms, 800ms};
 }
 
+inline void priorities(Cluster&, SimulatedMember& member, Random random) {
+  member.settings.priority = Random::stream(random.next(), 1, member.number()).below(3);
+}
+
 inline void latency(Cluster& cluster, SimulatedMember&, Random random) {
   constexpr std::array latencies{300us, 3000us, 20'000us};
   cluster.network.latency = latencies.at(random.below(latencies.size()));

@@ -29,6 +29,7 @@ const Row Rows::settings_[] = {
   {"small entries",            { 80,  25,  25,  25,  25,  75}, setting::smallEntries},
   {"timed snapshots",          { 80,  25,  25,  25,  25,  25}, setting::timedSnapshots},
   {"unequal timeouts",         { 10,  10,   0,  15, 100,  10}, setting::timeouts},
+  {"priorities",               { 30,  25,  15,  25,  25,  25}, setting::priorities},
   // Machines. The slow run has wider ranges.
   {"sector sizes",             {100,  50,  50,  50,  50,  50}, setting::sectors},
   {"other latency",            {100,  25, 100,  25,  15, 100}, setting::latency},
@@ -37,6 +38,7 @@ const Row Rows::settings_[] = {
   // The simulator's state machines.
   {"versions",                 { 67,  25,  25,  25,  25,   0}, setting::versions},
   {"changing layouts",         { 75,  25,  25,  25,  15,   0}, setting::layouts},
+  {"local reads",              { 35,  30,  25,  35,  25,   0}},
   {"plain class",              { 20,  20,  20,  20,  20,   0}, setting::plainClass},
   {"stores on disk",           { 40,  30,  30, 100,  25,   0}, setting::stores},
   {"loads without a mark",     { 40,  30,  30,  50,  30,   0}, setting::unmarkedLoads, onDisk},
@@ -118,6 +120,8 @@ const Row Rows::faults_[] = {
   {"move of all",              { 50,   0,   0,   0,   0,  15}, &Faults::moveAll},
   {"new member",               { 50,   0,   0,   0,   0,  30}, &Faults::addMember},
   {"long learner",             { 50,   0,   0,   0,   0,  25}, &Faults::addLearner},
+  {"standby",                  { 50,   0,   0,   0,   0,  40}, &Faults::addStandby},
+  {"promotion",                { 40,   0,   0,   0,   0,  50}, {}, "standby"},
   {"removal",                  { 50,   0,   0,   0,   0,  30}, &Faults::removeMember},
   {"vanishing spares",         { 50,   0,   0,   0,   0,  15}, &Faults::addVanishingSpares},
   // These need the simulator's state machines.

@@ -56,6 +56,7 @@ class SlowRun {
     for (SimulatedMember& member : cluster_.members) {
       if (!areAlike) member.syncTime = timeline_.upTo(environment_.syncTime);
       member.onStep = [this](const Effects&, const Server& server) { judgeTerm(server); };
+      member.onEvent = [this, &member](const Event& event) { noteTransfer(member, event); };
       start(member);
     }
     awaitService("the start");
@@ -180,8 +181,15 @@ class SlowRun {
     return 5s + environment_.lookupTime + (40 * (environment_.syncTime + environment_.roundTrip));
   }
 
+  // Each explains one election, and the priorities of the leaders rise with it.
+  void noteTransfer(const SimulatedMember& leader, const Event& event) {
+    const auto* transfer = std::get_if<event::PriorityTransfer>(&event);
+    if (transfer && transfer->priority > leader.settings.priority)
+      transferredTerm_ = leader.status().term + 1;
+  }
+
   void judgeTerm(const Server& server) {
-    if (!calmTerm_ || server.currentTerm <= *calmTerm_) return;
+    if (!calmTerm_ || server.currentTerm <= std::max(*calmTerm_, transferredTerm_)) return;
     timeline_.fail(words("member ", server.id, " begins term ", server.currentTerm,
                          ", although the leader is healthy"));
   }
@@ -252,6 +260,7 @@ class SlowRun {
   Swarm swarm_;
   const Environment environment_;
   std::optional<Term> calmTerm_ = {};  // while no fault excuses an election
+  Term transferredTerm_ = 0;
   std::uint64_t ballastBytes_ = 0;
   std::uint64_t values_ = 0;
   std::uint32_t newIps_ = 0;

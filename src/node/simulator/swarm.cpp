@@ -83,7 +83,8 @@ void Swarm::awaitRise(const Row& row, const std::function<std::uint64_t()>& tall
 }
 
 void Swarm::equip(SimulatedMember& member) {
-  member.judges = {&excuses, &causes, &rewinds, &promises_, &grants_};
+  member.judges = {&excuses, &causes, &rewinds, &promises_, &grants_, &standbys};
+  if (has("local reads")) member.judges.push_back(&localReads_);
   if (guest != nullptr) member.judges.push_back(guest);
   for (const Row* row : drawn_) {
     const auto* set = std::get_if<Row::Setting>(&row->effect);

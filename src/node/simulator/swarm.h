@@ -16,8 +16,10 @@
 #include "node/simulator/cluster.h"
 #include "node/simulator/excuses.h"
 #include "node/simulator/grant_judge.h"
+#include "node/simulator/local_read_judge.h"
 #include "node/simulator/promise_checks.h"
 #include "node/simulator/rewind_judge.h"
+#include "node/simulator/standby_judge.h"
 
 namespace raft::node::simulator {
 
@@ -99,6 +101,7 @@ class Swarm {
   Excuses excuses{cluster.timeline, cluster.checks};
   CauseJudge causes{cluster};
   RewindJudge rewinds{cluster, causes};
+  StandbyJudge standbys{cluster};
 
  private:
   void equip(SimulatedMember& member);
@@ -110,6 +113,7 @@ class Swarm {
   std::vector<const Row*> drawn_ = {};
   PromiseChecks promises_{cluster.timeline, causes};
   GrantJudge grants_{cluster};
+  LocalReadJudge localReads_{cluster};
 };
 
 }  // namespace raft::node::simulator

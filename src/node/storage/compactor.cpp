@@ -83,13 +83,14 @@ bool Compactor::shouldWaitFor(const Leader& leader, ServerId follower, Index sav
          std::cmp_greater(progress.beyond.unanswered, heartbeatsPerTimeout);
 }
 
-bool Compactor::shouldCompact(Index saved, const ServerSet& connected) {
+bool Compactor::shouldCompact(Index saved, const ServerSet& connected, bool hasSpareRoom) {
   if (saved <= server_.log.baseIndex()) return false;
   if (const Leader* leader = server_.as<Leader>()) {
     const auto isBehind = [&](ServerId peer) { return shouldWaitFor(*leader, peer, saved); };
     const Time now = host_.now();
     compactAt_ = std::min(compactAt_, now + timeoutsUntilCompaction * settings_.electionTimeout);
-    const ServerSet followers = server_.configuration.members() & connected;
+    ServerSet followers = server_.configuration.members() & connected;
+    if (!hasSpareRoom) followers = followers - leader->beyond.catchingUp;  // these have the backlog
     if (now < compactAt_ && !those(followers, isBehind).empty()) return false;
   }
   compactAt_ = Time::max();

@@ -21,7 +21,7 @@ class Compactor {
   // Whether to compact the log up to the snapshot `saved` now. A leader waits a while for connected
   // followers that lag a little, because they would need the whole snapshot.
   // If it returns true, it has kept the last of those entries, and the caller must compact.
-  bool shouldCompact(Index saved, const ServerSet& connected);
+  bool shouldCompact(Index saved, const ServerSet& connected, bool hasSpareRoom);
   // Call it after each step. A leader gets the kept entries as its backlog, so that a member that
   // was down for a moment needs no snapshot.
   void lendTail();

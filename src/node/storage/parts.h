@@ -17,6 +17,7 @@ struct NodeParts {
   wal::Folder& folder;
   const Directory& atStart;
   Roster& roster;
+  const ServerSet& standbys;
   Server& server;
   Links& links;
   Applier& applier;

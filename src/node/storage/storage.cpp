@@ -118,11 +118,16 @@ void Storage::watchDisk() {
               failed.cause.empty() ? "" : sentenceOf(failed) + " It keeps trying.");
 }
 
+// The peers for which a leader keeps entries that it could compact. A standby gets only spare room.
+ServerSet Storage::awaitedFollowers() const {
+  return space.hasSpareRoom() ? links_.connected() : links_.connected() - node_.standbys;
+}
+
 // On a short disk, a backlog gives way unless the history has its files. The next one stays in
 // memory, or its follower might need one snapshot after another.
 void Storage::placeBacklog() {
-  compactor_.dropUnusedBacklog(links_.connected());
-  const bool isAnyBehind = compactor_.isAnyBehind(links_.connected());
+  compactor_.dropUnusedBacklog(awaitedFollowers());
+  const bool isAnyBehind = compactor_.isAnyBehind(awaitedFollowers());
   const auto isWithinHistory = [&] {
     return retention_.isOn() &&
            firstSegmentFor(compactor_.firstEvicted()) >= retention_.first().segment;
@@ -155,7 +160,7 @@ void Storage::compact(Duration now, Duration entriesTime) {
   compactor_.noteSnapshot(applier_.lastSaved(), applier_.snapshotBytes());
   placeBacklog();
   const Index saved = applier_.lastSaved();
-  if (mayCompact() && compactor_.shouldCompact(saved, links_.connected())) {
+  if (mayCompact() && compactor_.shouldCompact(saved, awaitedFollowers(), space.hasSpareRoom())) {
     // The same setting also limits the wait for a new voter.
     Duration& patience = server_.settings.beyond.catchUpPatience;
     const Duration usual = patience;

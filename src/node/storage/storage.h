@@ -66,6 +66,7 @@ class Storage {
   void closeIfCorrupt();
   void onSnapshotUnreadable(Index index, const wal::Error& error);
   void onRetiredDamaged(std::uint64_t segment);
+  ServerSet awaitedFollowers() const;
   void placeBacklog();
   bool mayCompact() const;
   void compactToSaved();

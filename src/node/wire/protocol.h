@@ -5,6 +5,7 @@
 #pragma once
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -45,6 +46,9 @@ constexpr std::uint32_t retirementProtocol = 8;   // adds Predecessors and Retir
 constexpr std::uint32_t leaseProtocol = 8;        // adds LeaseRequest and LeaseGrant
 constexpr std::uint32_t repairProtocol = 8;       // adds SnapshotRequest
 constexpr std::uint32_t quorumProtocol = 9;       // adds QuorumNotice
+constexpr std::uint32_t handoverProtocol = 9;     // adds Candidacy and TransferNotice
+constexpr std::uint32_t standbyProtocol = 9;      // adds StandbyRequest and StandbyRefusal
+constexpr std::uint32_t ageProtocol = 9;          // adds LogEndRequest and LogEnd
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -274,6 +278,31 @@ struct SnapshotRequest {  // to the leader of `term`: the sender cannot read tha
 struct QuorumNotice {  // precedes the Hello for a recovered cluster (node/members/succession.h)
   std::uint64_t cluster = 0;  // the sender's, which has a quorum
 };
+// For these two, see node/elections/handover.h.
+struct Candidacy {  // is sent on each new connection, and when it changes
+  std::uint32_t priority = 0;
+  bool isStopping = false;
+  bool isReady = true;          // it reaches a majority, and could serve a read
+  bool isSteady = false;        // it has been healthy, and has reached a majority, for a while
+  std::uint32_t overruled = 0;  // for a leader: that of its TransferNotice
+};
+struct TransferNotice {  // from the leader of `term`, before its TimeoutNow
+  Term term = 0;
+  std::uint32_t overruled = 0;  // the highest priority that an operator has decided against
+};
+struct StandbyRequest {};  // precedes the ProcessReport of an empty member that wants no vote
+struct StandbyRefusal {
+  std::string why = {};
+};
+// For these two, see node/state/state_age.h. Times are in microseconds.
+struct LogEndRequest {
+  std::uint64_t sentAt = 0;               // by the sender's Host::bootTime()
+  std::optional<std::uint64_t> age = {};  // of the sender's state
+};
+struct LogEnd {  // the answer, on the same connection
+  std::uint64_t askedAt = 0;
+  Index lastIndex = 0;
+};
 
 using Packet = std::variant<
     Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest, ReadIndexResponse,
@@ -282,6 +311,7 @@ using Packet = std::variant<
     MemberDetails, ProcessReport, AliveRequest, AliveResponse, DuplicateNotice, Watermarks,
     StaleNotice, UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest, FirstLogEnd,
     AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore, HealthReport, Predecessors,
-    RetireNotice, LeaseRequest, LeaseGrant, SnapshotRequest, QuorumNotice>;
+    RetireNotice, LeaseRequest, LeaseGrant, SnapshotRequest, QuorumNotice, Candidacy,
+    TransferNotice, StandbyRequest, StandbyRefusal, LogEndRequest, LogEnd>;
 
 }  // namespace raft::node

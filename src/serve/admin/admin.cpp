@@ -21,7 +21,8 @@ Verbs:
   status            each member's role, term, lag, disk and version; needs no quorum
   add HOST:PORT     add the member with this peer address, started with --wait-for-add
   remove ID         remove a member permanently; its peer address HOST:PORT works, too
-  transfer [ID]     transfer leadership to that member, or to any follower
+  promote ID        give a standby a vote, permanently; its peer address works, too
+  transfer [ID]     transfer leadership to that member, or to the best follower
   backup FILE       save all data, for `raftlab restore`; - is standard output
   snapshot          take a snapshot on this member, so that it restarts faster
   set-time          reset the cluster time to the system clocks; keys keep their remaining TTL
@@ -71,6 +72,18 @@ int statusVerb(const AdminContext& admin) {
   return hasLeader && !reportsLostData(status) ? code : exitFailure;
 }
 
+// Those of the status that have this value. None if it cannot be read.
+std::vector<Json> membersWith(const AdminContext& admin, const char* field, const Json& value) {
+  const Result<RespReply> reply = admin.call({"RAFT", "STATUS", "JSON"});
+  const auto status = Json::parse(reply ? reply->text : "", nullptr, false);
+  if (!status.contains("members")) return {};
+  std::vector<Json> found;
+  for (const Json& member : status["members"]) {
+    if (member.contains("id") && member.value(field, Json()) == value) found.push_back(member);
+  }
+  return found;
+}
+
 // A repeated RAFT ADD waits for the same change, and a large state takes many timeouts.
 int addVerb(const AdminContext& admin) {
   const RespClient::Words command = {"RAFT", "ADD", admin.operands[0]};
@@ -80,7 +93,11 @@ int addVerb(const AdminContext& admin) {
     id = admin.call(command);
   }
   if (!id) return admin.fail(id.error());
-  return admin.succeed(fmt::format("{} is member {}, and votes.", command[2], id->text),
+  const bool isStandby =
+      std::ranges::any_of(membersWith(admin, "standby", true),
+                          [&](const Json& it) { return it["id"] == jsonNumber(id->text); });
+  return admin.succeed(fmt::format("{} is member {}, {}.", command[2], id->text,
+                                   isStandby ? "a standby" : "and votes"),
                        {{"added", jsonNumber(id->text)}});
 }
 
@@ -88,15 +105,15 @@ int addVerb(const AdminContext& admin) {
 // unless it is the address of exactly one member.
 std::string memberNumberOf(const AdminContext& admin, const std::string& operand) {
   if (!operand.contains(':')) return operand;
-  const Result<RespReply> reply = admin.call({"RAFT", "STATUS", "JSON"});
-  const auto status = Json::parse(reply ? reply->text : "", nullptr, false);
-  if (!status.contains("members")) return operand;
-  std::vector<std::string> ids;
-  for (const Json& member : status["members"]) {
-    if (member.contains("id") && member.value("address", Json()) == Json(operand))
-      ids.push_back(member["id"].dump());
-  }
-  return ids.size() == 1 ? ids[0] : operand;
+  const std::vector<Json> members = membersWith(admin, "address", operand);
+  return members.size() == 1 ? members[0]["id"].dump() : operand;
+}
+
+int promoteVerb(const AdminContext& admin) {
+  const std::string id = memberNumberOf(admin, admin.operands[0]);
+  const Result<RespReply> promoted = admin.call({"RAFT", "PROMOTE", id});
+  if (!promoted) return admin.fail(promoted.error());
+  return admin.succeed(fmt::format("Member {} votes.", id), {{"promoted", jsonNumber(id)}});
 }
 
 int removeVerb(const AdminContext& admin) {
@@ -138,6 +155,7 @@ constexpr auto adminVerbs = std::to_array<Verb>({
     {"status", "", statusVerb},
     {"add", "HOST:PORT", addVerb},
     {"remove", "ID or HOST:PORT", removeVerb},
+    {"promote", "ID or HOST:PORT", promoteVerb},
     {"transfer", "[ID]", transferVerb},
     {"backup", "FILE", backupVerb},
     {"snapshot", "", snapshotVerb},

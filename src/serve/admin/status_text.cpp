@@ -46,6 +46,32 @@ std::string toleranceLine(const Status& status) {
   return line + "\n";
 }
 
+double lagSeconds(Duration lag) { return std::chrono::duration<double>(lag).count(); }
+
+std::string standbyLines(const Status& status) {
+  std::string lines;
+  for (const MemberStatus& member : status.members) {
+    if (!member.isStandby) continue;
+    lines +=
+        fmt::format("Standby {} lags by {}.\n", member.id.value,
+                    member.lagTime ? fmt::format("at most {:.1f} s", lagSeconds(*member.lagTime))
+                                   : "an unknown time");
+  }
+  return lines;
+}
+
+std::string priorityLine(const Status& status) {
+  std::string line;
+  for (const MemberStatus& member : status.members) {
+    if (member.priority == 0) continue;
+    line += fmt::format("{}member {} has {}", line.empty() ? "Priorities: " : ", ", member.id.value,
+                        member.priority);
+  }
+  if (status.isPriorityOverruled)
+    line += ". A transfer has overruled them until the next transfer or election";
+  return line.empty() ? line : line + ".\n";
+}
+
 const char* healthName(MemberHealth health) {
   switch (health) {
     case MemberHealth::Healthy: break;
@@ -73,6 +99,7 @@ StatusRow statusRowOf(const MemberStatus& member) {
   if (const std::optional<MemberReport>& report = member.report) {
     row[2] =
         member.isVoter || report->role == RoleName::Leader ? roleName(report->role) : "learner";
+    if (member.isStandby) row[2] = "standby";
     row[3] = std::to_string(report->term.value);
     row[5] = formatBytes(report->diskBytes);
     row[6] = formatBytes(report->freeBytes);
@@ -137,6 +164,9 @@ Json jsonOfMember(const MemberStatus& member) {
   json["diverged"] = member.hasDiverged;
   addDetails(json, member);
   json["health"] = healthName(member.health);
+  json["standby"] = member.isStandby;
+  json["priority"] = member.priority;
+  json["lagSeconds"] = member.lagTime ? Json(lagSeconds(*member.lagTime)) : Json();
   return json;
 }
 
@@ -159,8 +189,8 @@ std::string statusAsText(const Status& status) {
     out += fmt::format(" Member {} leads term {}.", leader->value, status.term.value);
   }
   out += troubleLines(status);
-  out +=
-      "\n\n" + tableOfMembers(status.members) + "\n" + versionLine(status) + toleranceLine(status);
+  out += "\n\n" + tableOfMembers(status.members) + "\n" + versionLine(status) +
+         toleranceLine(status) + priorityLine(status) + standbyLines(status);
   for (const MemberStatus& member : status.members) {
     if (!member.report || member.report->problem.empty()) continue;
     if (member.report->problem == status.problem) continue;
@@ -180,7 +210,8 @@ Json statusAsJson(const Status& status) {
                {"version", status.version.value},
                {"knownVersion", status.knownVersion.value},
                {"alarms", Json::array()},
-               {"failureTolerance", status.failureTolerance}};
+               {"failureTolerance", status.failureTolerance},
+               {"priorityOverruled", status.isPriorityOverruled}};
   for (const Alarm& alarm : status.alarms) {
     json["alarms"].push_back(
         {{"name", std::string(node::alarmNameOf(alarm.code))}, {"message", alarm.message}});

@@ -198,7 +198,8 @@ node::OptionNames flagNames() {
           .withoutRestore = "without --restore",
           .setTime = "`raftlab admin set-time`",
           .bootstrap = "--bootstrap",
-          .stopBefore = "--stop-before"};
+          .stopBefore = "--stop-before",
+          .standby = "--standby"};
 }
 
 }  // namespace raft::serve

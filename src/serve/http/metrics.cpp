@@ -94,45 +94,58 @@ void writeRaftMetrics(MetricsWriter& out, const Status& status, const StepCounts
   out.add("{kind=\"quorum\"}", status.readsByQuorum);
 }
 
-void writeMemberMetrics(MetricsWriter& out, const Status& status) {
-  const auto label = [](const MemberStatus& member) {
-    return fmt::format("{{member=\"{}\"}}", member.id.value);
-  };
-  out.counter("raftlab_member_replacements_total", status.replacements,
-              "Members that have taken a removed member's address since the cluster began, "
-              "including planned replacements.");
-  out.begin("raftlab_member_voter", "gauge", "Per `member`: 1 if it votes, else 0.");
-  for (const MemberStatus& each : status.members) out.add(label(each), each.isVoter ? 1 : 0);
-  out.begin("raftlab_member_up", "gauge", "Per `member`: 1 if it is reachable, else 0.");
-  for (const MemberStatus& each : status.members) out.add(label(each), each.answers ? 1 : 0);
-  out.begin("raftlab_member_healthy", "gauge",
-            "Per `member`: 1 if it is healthy (it can store and serve), else 0.");
-  for (const MemberStatus& each : status.members)
-    out.add(label(each), each.health == MemberHealth::Healthy ? 1 : 0);
-  out.gauge("raftlab_failure_tolerance", status.failureTolerance, "How many more voters may fail.");
+std::string labelOf(const MemberStatus& member) {
+  return fmt::format("{{member=\"{}\"}}", member.id.value);
+}
+
+void writeDistanceMetrics(MetricsWriter& out, const Status& status) {
   out.begin("raftlab_member_round_trip_seconds", "gauge",
             "Per reachable `member`: the shortest of three measured round trips.");
   for (const MemberStatus& each : status.members) {
-    if (each.roundTrip) out.add(label(each), secondsOf(*each.roundTrip));
+    if (each.roundTrip) out.add(labelOf(each), secondsOf(*each.roundTrip));
   }
   out.begin("raftlab_member_lag_entries", "gauge",
             "Per `member`: committed entries that it has not applied. Absent if unknown, as "
             "without a leader.");
   for (const MemberStatus& each : status.members) {
-    if (each.lag) out.add(label(each), *each.lag);
+    if (each.lag) out.add(labelOf(each), *each.lag);
   }
+  out.begin("raftlab_member_lag_seconds", "gauge",
+            "Per `member`: it has all writes that are older than this. It grows while the member "
+            "is silent, and is absent if unknown.");
+  for (const MemberStatus& each : status.members) {
+    if (each.lagTime) out.add(labelOf(each), secondsOf(*each.lagTime));
+  }
+}
+
+void writeMemberMetrics(MetricsWriter& out, const Status& status) {
+  out.counter("raftlab_member_replacements_total", status.replacements,
+              "Members that have taken a removed member's address since the cluster began, "
+              "including planned replacements.");
+  out.begin("raftlab_member_voter", "gauge", "Per `member`: 1 if it votes, else 0.");
+  for (const MemberStatus& each : status.members) out.add(labelOf(each), each.isVoter ? 1 : 0);
+  out.begin("raftlab_member_standby", "gauge", "Per `member`: 1 if it is a standby, else 0.");
+  for (const MemberStatus& each : status.members) out.add(labelOf(each), each.isStandby ? 1 : 0);
+  out.begin("raftlab_member_up", "gauge", "Per `member`: 1 if it is reachable, else 0.");
+  for (const MemberStatus& each : status.members) out.add(labelOf(each), each.answers ? 1 : 0);
+  out.begin("raftlab_member_healthy", "gauge",
+            "Per `member`: 1 if it is healthy (it can store and serve), else 0.");
+  for (const MemberStatus& each : status.members)
+    out.add(labelOf(each), each.health == MemberHealth::Healthy ? 1 : 0);
+  out.gauge("raftlab_failure_tolerance", status.failureTolerance, "How many more voters may fail.");
+  writeDistanceMetrics(out, status);
   out.begin("raftlab_member_diverged", "gauge",
             "Per `member`: 1 if its state has diverged, else 0.");
-  for (const MemberStatus& each : status.members) out.add(label(each), each.hasDiverged ? 1 : 0);
+  for (const MemberStatus& each : status.members) out.add(labelOf(each), each.hasDiverged ? 1 : 0);
   out.begin("raftlab_member_known_version", "gauge",
             "Per connected `member`: the highest store version that it supports.");
   for (const MemberStatus& each : status.members) {
-    if (each.knownVersion) out.add(label(each), each.knownVersion->value);
+    if (each.knownVersion) out.add(labelOf(each), each.knownVersion->value);
   }
   out.begin("raftlab_member_allowed_version", "gauge",
             "Per connected `member`: its highest store version, capped by --max-version.");
   for (const MemberStatus& each : status.members) {
-    if (each.allowedVersion) out.add(label(each), each.allowedVersion->value);
+    if (each.allowedVersion) out.add(labelOf(each), each.allowedVersion->value);
   }
 }
 

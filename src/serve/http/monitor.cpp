@@ -115,7 +115,7 @@ void Monitor::checkReadiness(const HttpServer::Respond& respond) const {
         status.problem.empty() ? node::sentenceOf(own->id, own->health) : status.problem;
     return respond({HTTP_STATUS_SERVICE_UNAVAILABLE, why + "\n"});
   }
-  if (isReadyOnlyAsVoter && (own == status.members.end() || !own->isVoter)) {
+  if (isReadyOnlyAsVoter && (own == status.members.end() || !(own->isVoter || own->isStandby))) {
     return respond({HTTP_STATUS_SERVICE_UNAVAILABLE,
                     "This member does not vote yet: it catches up, or a voter is not healthy.\n"});
   }

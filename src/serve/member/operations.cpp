@@ -60,10 +60,11 @@ std::optional<ServerId> addressOperand(const AdminOperation& operation) {
   return std::nullopt;
 }
 
-void removeMember(const AdminOperation& operation) {
+template <auto Change>
+void changeMember(const AdminOperation& operation) {
   const bool isAddress = operation.words[2].contains(':');
   if (const auto id = isAddress ? addressOperand(operation) : memberOperand(operation))
-    operation.member.remove(*id, replyWithOk(operation), {});
+    (operation.member.*Change)(*id, replyWithOk(operation), {});
 }
 
 void transferLeadership(const AdminOperation& operation) {
@@ -102,7 +103,8 @@ void execute(const AdminOperation& operation) {
   if (verb == "status") return replyWithStatus(operation);
   if (verb == "add")
     return operation.member.add(operation.words[2], replyWithMember(operation), {});
-  if (verb == "remove") return removeMember(operation);
+  if (verb == "remove") return changeMember<&runtime::Member::remove>(operation);
+  if (verb == "promote") return changeMember<&runtime::Member::promote>(operation);
   if (verb == "transfer") return transferLeadership(operation);
   if (verb == "failover") return failOver(operation);
   if (verb == "snapshot") return saveSnapshot(operation);

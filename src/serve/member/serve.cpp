@@ -127,6 +127,7 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   if (Result<> valid = resolveFirstStart(settings, flags.waitsForAdd); !valid)
     return std::unexpected(valid.error());
   resolveAdvertised(settings);
+  member.priority = flags.priorityOf(member.address);
   member.insecure = settings.insecure;
   member.password = settings.password.line(0);
   if (flags.maxVersion < redis::Store::machineVersion)

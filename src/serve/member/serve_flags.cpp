@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <iterator>
+#include <sstream>
 
 #include "serve/flags/settings_file.h"
 #include "serve/limits.h"
@@ -34,6 +35,31 @@ Flag sentinelNameFlag(std::string& out) {
                    " is not a valid name: expected letters, digits, '.', '-' and '_'");
   };
   return {"sentinel-name", "NAME", "Master name for Sentinel clients (default: " + out + ")", set};
+}
+
+// The list lets all members share one configuration.
+Flag priorityFlag(std::map<std::string, std::uint64_t>& out) {
+  const auto set = [&out](std::string given) -> Result<> {
+    std::ranges::replace(given, ',', ' ');
+    std::istringstream list(given);
+    for (std::string each; list >> each;) {
+      std::string address;
+      if (const std::size_t sign = each.find('='); sign != std::string::npos) {
+        if (Result<> read = memberFlag({}, address, {}).set(each.substr(0, sign)); !read)
+          return read;
+        each.erase(0, sign + 1);
+      }
+      if (out.contains(address))
+        return notDone(
+            "a member has two priorities: expected one number, or a list such as "
+            "db1:8001=2,db2:8001=1");
+      if (Result<> read = countFlag({}, out[address], {0, 1'000'000}, {}).set(each); !read)
+        return read;
+    }
+    return {};
+  };
+  return {"priority", "N",
+          "The healthy voter with the highest leads; or PEER=N,... for all (default: 0)", set};
 }
 
 // The flag also keeps the path, for a reload.
@@ -76,28 +102,31 @@ std::vector<Flag> tlsFlagsOf(ServeFlags& out) {
 std::vector<Flag> placeFlagsOf(ServeFlags& out) {
   ServerSettings& all = out.settings;
   Options& member = all.member;
-  return {pathFlag("data", "DIR", member.data, "Data directory"),
-          listenFlag("listen", all.listen, "Listen address for clients"),
-          memberFlag("advertise", all.advertised.clients,
-                     "Address advertised to clients (default: --listen)"),
-          sentinelNameFlag(all.sentinelName),
-          listenFlag("sentinel-listen", all.sentinelListen,
-                     "Listen address for Sentinel commands only"),
-          switchFlag("sentinel-no-password", all.sentinelNoPassword,
-                     "Allow discovery and events on --sentinel-listen without a password"),
-          switchFlag("cluster-enabled", all.clusterEnabled,
-                     "Answer cluster clients as a Redis Cluster of one shard"),
-          memberFlag("peer", member.address,
-                     "Advertised peer address (default: 127.0.0.1, client port + 1000)"),
-          membersFlag("bootstrap", member.bootstrap,
-                      "Bootstrap or join: all peer addresses, the same on every member"),
-          membersFlag("cluster", member.cluster,
-                      "Peer addresses of the initial members (default: only this one)"),
-          membersFlag("join", member.join, "Join a running cluster through these peer addresses"),
-          switchFlag("wait-for-add", out.waitsForAdd,
-                     "Wait until `admin add` adds this member to a cluster"),
-          pathFlag("restore", "FILE", all.restore,
-                   "Create the cluster from this backup, alone or with --bootstrap")};
+  return {
+      pathFlag("data", "DIR", member.data, "Data directory"),
+      listenFlag("listen", all.listen, "Listen address for clients"),
+      memberFlag("advertise", all.advertised.clients,
+                 "Address advertised to clients (default: --listen)"),
+      sentinelNameFlag(all.sentinelName),
+      listenFlag("sentinel-listen", all.sentinelListen,
+                 "Listen address for Sentinel commands only"),
+      switchFlag("sentinel-no-password", all.sentinelNoPassword,
+                 "Allow discovery and events on --sentinel-listen without a password"),
+      switchFlag("cluster-enabled", all.clusterEnabled,
+                 "Answer cluster clients as a Redis Cluster of one shard"),
+      memberFlag("peer", member.address,
+                 "Advertised peer address (default: 127.0.0.1, client port + 1000)"),
+      membersFlag("bootstrap", member.bootstrap,
+                  "Bootstrap or join: all peer addresses, the same on every member"),
+      membersFlag("cluster", member.cluster,
+                  "Peer addresses of the initial members (default: only this one)"),
+      membersFlag("join", member.join, "Join a running cluster through these peer addresses"),
+      switchFlag("wait-for-add", out.waitsForAdd,
+                 "Wait until `admin add` adds this member to a cluster"),
+      switchFlag("standby", member.standby, "Join as a member that has all data, but never votes"),
+      priorityFlag(out.priorities),
+      pathFlag("restore", "FILE", all.restore,
+               "Create the cluster from this backup, alone or with --bootstrap")};
 }
 
 }  // namespace

@@ -1,6 +1,8 @@
 // The flags of the subcommand `serve`.
 #pragma once
 #include <cstdint>
+#include <map>
+#include <string>
 #include <vector>
 
 #include "redis/versions.h"
@@ -18,6 +20,13 @@ struct ServeFlags {
   bool logsJson = false;
   bool logsReplication = false;
   std::uint64_t maxVersion = redis::latestVersion.value;
+  // By peer address. An empty one stands for this member.
+  std::map<std::string, std::uint64_t> priorities = {};
+
+  std::uint32_t priorityOf(const std::string& address) const {
+    const auto found = priorities.find(priorities.contains(address) ? address : "");
+    return found == priorities.end() ? 0 : static_cast<std::uint32_t>(found->second);
+  }
 };
 
 // `out` must outlive the flags.

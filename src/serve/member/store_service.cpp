@@ -147,6 +147,7 @@ void StoreService::adjust(node::ServiceSettings& settings) {
   };
   settings.secondPassword = [this] { return shared_.service.secondPassword; };
   settings.maxVersionHasLeases = settings_.member.maxVersion >= MachineVersion{5};
+  settings.versionWithStandbys = 6;
   settings.isQuick = redis::isQuickRequest;
   settings.hasWatchers = [&service = shared_.service] {
     return service.broker.hasSubscriptions() || service.waiters->blockedCount() != 0;

@@ -2,6 +2,7 @@
 
 /**
  * @typedef {{id: number, address: string, voter: boolean, answers: boolean, role: ?string,
+ *   standby: boolean,
  *   term: ?number, lag: ?number, applied: ?number, diskBytes: ?number, freeBytes: ?number,
  *   problem: ?string, knownVersion: ?number, allowedVersion: ?number, diverged: boolean,
  *   clientAddress: ?string, httpAddress: ?string, commitIndex: ?number, lastIndex: ?number,

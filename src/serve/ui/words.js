@@ -34,9 +34,10 @@ export function timeOf(time) {
 }
 
 /** A member of an earlier release answers, but does not tell its role. @param {Member} member */
-export function roleOf({ answers, role, voter, diverged }) {
+export function roleOf({ answers, role, voter, diverged, standby }) {
   if (diverged) return "wrong";
   if (!answers) return "no answer";
+  if (standby) return "standby";
   return voter || role === "leader" ? role ?? "answers" : "learner";
 }
 

@@ -54,6 +54,14 @@ peer-ca: /etc/raftlab/ca.crt
 {{- else }}
 insecure: true
 {{- end }}
+{{- $priorities := list }}
+{{- range $pod, $priority := .Values.priorities }}
+  {{- $peer := printf "%s-%d.%s:8001" $name $pod (include "raftlab.memberDomain" $) }}
+  {{- $priorities = append $priorities (printf "%s=%d" $peer (int $priority)) }}
+{{- end }}
+{{- with $priorities }}
+priority: {{ join "," . | quote }}
+{{- end }}
 {{- with .Values.maxVersion }}
 max-version: {{ . }}
 {{- end }}

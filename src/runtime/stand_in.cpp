@@ -1,4 +1,4 @@
-#include "runtime/standby.h"
+#include "runtime/stand_in.h"
 
 #include <utility>
 
@@ -7,13 +7,13 @@
 
 namespace raft::runtime {
 
-void Standby::start(const void* owner, Network& network, Duration electionTimeout) {
+void StandIn::start(const void* owner, Network& network, Duration electionTimeout) {
   const Duration interval = electionTimeout / node::heartbeatsPerTimeout;
   thread_ =
-      startThread("raft standby", owner, [this, &network, interval] { watch(network, interval); });
+      startThread("raft stand-in", owner, [this, &network, interval] { watch(network, interval); });
 }
 
-void Standby::stop() {
+void StandIn::stop() {
   {
     const std::lock_guard lock(mutex_);
     isStopped_ = true;
@@ -22,7 +22,7 @@ void Standby::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
-Result<> Standby::run(const Member::Reader& reader, const machine::Machine& machine) {
+Result<> StandIn::run(const Member::Reader& reader, const machine::Machine& machine) {
   Result<> result;
   setReading(true);
   try {
@@ -34,22 +34,22 @@ Result<> Standby::run(const Member::Reader& reader, const machine::Machine& mach
   return result;
 }
 
-void Standby::setReading(bool isReading) {
+void StandIn::setReading(bool isReading) {
   const std::lock_guard lock(mutex_);
   isReading_ = isReading;
   intervals_ = 0;
 }
 
-bool Standby::catchUp() {
+bool StandIn::catchUp() {
   const auto events = std::exchange(held_, {});
   for (const auto& event : events) event();
   return !events.empty();
 }
 
-void Standby::watch(Network& network, Duration interval) {
+void StandIn::watch(Network& network, Duration interval) {
   std::unique_lock lock(mutex_);
   while (!stopped_.wait_for(lock, interval, [this] { return isStopped_; })) {
-    if (!isReading_ || intervals_ == maxStandbyHeartbeats) continue;
+    if (!isReading_ || intervals_ == maxStandInHeartbeats) continue;
     if (++intervals_ == 1) continue;  // the read may have just begun
     node_->keepAlive();
     network.suspendAccepting();
@@ -59,17 +59,17 @@ void Standby::watch(Network& network, Duration interval) {
   }
 }
 
-void Standby::received(node::LinkId link, std::string_view bytes) {
+void StandIn::received(node::LinkId link, std::string_view bytes) {
   if (!isReading_) return node_->received(link, bytes);
   held_.emplace_back([this, link, kept = std::string(bytes)] { received(link, kept); });
 }
 
-void Standby::closed(node::LinkId link, const std::string& why) {
+void StandIn::closed(node::LinkId link, const std::string& why) {
   if (!isReading_) return node_->closed(link, why);
   held_.emplace_back([this, link, kept = why] { closed(link, kept); });
 }
 
-void Standby::refused(node::LinkId link) {
+void StandIn::refused(node::LinkId link) {
   if (!isReading_) node_->refused(link);
 }
 

@@ -17,11 +17,11 @@
 namespace raft::runtime {
 
 // The loop calls all functions.
-class Standby final : public Network::Events {
+class StandIn final : public Network::Events {
  public:
-  Standby(node::Host& host, const std::unique_ptr<node::Node>& node) : host_(host), node_(node) {}
-  Standby(const Standby&) = delete;
-  ~Standby() override { stop(); }
+  StandIn(node::Host& host, const std::unique_ptr<node::Node>& node) : host_(host), node_(node) {}
+  StandIn(const StandIn&) = delete;
+  ~StandIn() override { stop(); }
 
   // Requires that nothing but the node uses the network's context. Without it, no thread stands by.
   void start(const void* owner, Network& network, Duration electionTimeout);

@@ -1,0 +1,182 @@
+#include "node/elections/handover.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/limits.h"
+#include "raft/quorum.h"
+
+namespace raft::node {
+
+void Handover::tick(Time now) {
+  if (now >= sampleAt_) {
+    settledCommit_ = std::exchange(sampledCommit_, server_.commitIndex);
+    sampleAt_ = now + server_.settings.electionTimeoutMin;
+  }
+  const bool couldWin =
+      server_.configuration.isVoter(server_.id) &&
+      isMajority(node_.links.answering() | ServerSet{server_.id}, server_.configuration);
+  if (!couldWin || health_.of(server_.id) != MemberHealth::Healthy) unfitAt_ = now;
+  tell({.priority = own_.priority,
+        .isStopping = own_.isStopping,
+        .isReady = couldWin && node_.applier.isMachineAvailable(),
+        .isSteady = now - unfitAt_ >= timeoutsUntilSteady * node_.settings.electionTimeout,
+        .overruled = overruled()});
+}
+
+void Handover::onStopping() {
+  stoppingSince_ = node_.host.now();
+  tell({.priority = own_.priority, .isStopping = true});
+}
+
+void Handover::tell(const Candidacy& own) {
+  const bool isNews = std::exchange(own_, own) != own;
+  for (const ServerId id : node_.links.speaking(handoverProtocol)) {
+    const LinkId link = node_.links.to(id);
+    if (std::exchange(peers_[id].toldOn, link) != link || isNews) node_.links.send(link, own);
+  }
+}
+
+void Handover::receive(LinkId link, ServerId from, const Candidacy& candidacy) {
+  Peer& peer = peers_[from];
+  if (candidacy.isStopping) peer = {.toldOn = peer.toldOn};  // a clean stop is no trouble
+  peer.candidacy = candidacy;
+  peer.heardOn = link;
+}
+
+void Handover::receive(LinkId, ServerId, const TransferNotice& notice) { notice_ = notice; }
+
+// An earlier release tells nothing. Only the priority outlasts a connection, since the member may
+// have restarted.
+Candidacy Handover::candidacyOf(ServerId member) const {
+  if (member == server_.id) return own_;
+  const auto found = peers_.find(member);
+  if (found == peers_.end()) return {};
+  const Peer& peer = found->second;
+  if (node_.links.isAnswering(peer.heardOn)) return peer.candidacy;
+  if (node_.links.to(member) != 0 && !node_.links.speaks(member, handoverProtocol)) return {};
+  return {.priority = peer.candidacy.priority, .isReady = false};
+}
+
+std::uint32_t Handover::overruled() const {
+  return server_.isLeader() && server_.currentTerm == notice_.term + 1 ? notice_.overruled : 0;
+}
+
+void Handover::announce(ServerId to, bool isByOperator) {
+  TransferNotice notice{server_.currentTerm};
+  for (const ServerId voter : isByOperator ? server_.configuration.allVoters() : ServerSet())
+    notice.overruled = std::max(notice.overruled, candidacyOf(voter).priority);
+  if (node_.links.speaks(to, handoverProtocol)) node_.links.send(node_.links.to(to), notice);
+}
+
+ServerSet Handover::candidates() const {
+  const ServerSet voters = server_.configuration.allVoters() & node_.links.connected();
+  const ServerSet healthy = voters & health_.healthy();
+  return healthy.empty() ? voters & health_.usable() : healthy;
+}
+
+bool Handover::isLeaving(ServerId member) const {
+  const MemberRecord* listed = machine::find(node_.roster.members, member);
+  return candidacyOf(member).isStopping ||
+         (listed && listed->state != MemberRecord::State::Present);
+}
+
+bool Handover::isReady(ServerId voter) const {
+  const Progress& progress = server_.as<Leader>()->of(voter);
+  const auto peer = peers_.find(voter);
+  return peer != peers_.end() && candidacyOf(voter).isReady && !isLeaving(voter) &&
+         std::min(progress.matchIndex, peer->second.lastApplied) >=
+             std::max(settledCommit_, Index{1}) &&
+         node_.host.now() - progress.beyond.heardAt < server_.settings.electionTimeoutMin;
+}
+
+// The nearest of those with the highest priority.
+ServerSet Handover::bestPlaced(const ServerSet& voters) const {
+  std::uint32_t highest = 0;
+  for (const ServerId id : voters) highest = std::max(highest, candidacyOf(id).priority);
+  const ServerSet preferred =
+      those(voters, [&](ServerId id) { return candidacyOf(id).priority == highest; });
+  const auto distance = [&](ServerId id) {
+    return timing_.lastRoundTripTo(id).value_or(assumedRoundTrip);
+  };
+  Duration least = maxClockTime;
+  for (const ServerId id : preferred) least = std::min(least, distance(id));
+  return those(preferred,
+               [&](ServerId id) { return distance(id) <= (nearFactor * least) + nearMargin; });
+}
+
+// If none is ready, only the longest log keeps the transfer short.
+std::optional<ServerId> Handover::bestOf(const ServerSet& voters) const {
+  const ServerSet ready = those(voters, [&](ServerId id) { return isReady(id); });
+  const Leader& leader = *server_.as<Leader>();
+  const auto rank = [&](ServerId id) {
+    return std::tuple(!isLeaving(id), leader.of(id).matchIndex.value, leader.of(id).beyond.heardAt);
+  };
+  std::optional<ServerId> best;
+  for (const ServerId id : ready.empty() ? voters : bestPlaced(ready)) {
+    if (!best || rank(id) > rank(*best)) best = id;
+  }
+  return best;
+}
+
+std::optional<ServerId> Handover::successor() const { return bestOf(candidates()); }
+
+std::optional<ServerId> Handover::successorWith(Index entry) const {
+  const ServerSet whole =
+      health_.substitutesFor(server_.id) - health_.with(MemberHealth::FilesLost);
+  return bestOf(
+      those(whole, [&](ServerId id) { return server_.as<Leader>()->of(id).matchIndex >= entry; }));
+}
+
+// In a rolling restart, the near member has only just returned.
+bool Handover::awaitsBetterSuccessor() const {
+  const ServerSet staying = those(candidates(), [&](ServerId id) { return !isLeaving(id); });
+  return !staying.empty() && !bestPlaced(staying).contains(successor().value_or(0)) &&
+         node_.host.now() - stoppingSince_ < node_.settings.electionTimeout;
+}
+
+// A transfer that fails blocks all commands for a while, so the next one waits.
+std::optional<ServerId> Handover::takeDueSuccessor(Time now) {
+  const Leader& leader = *server_.as<Leader>();
+  if (leader.beyond.transfer || own_.isStopping || !server_.configuration.isVoter(server_.id))
+    return std::nullopt;
+  const bool isUsable = health_.usable().contains(server_.id);
+  if (isUsable && !isLeaving(server_.id)) return takePreferred(now);
+  const std::optional<ServerId> next = successor();
+  if (!next || now < yieldNotBefore_) return std::nullopt;
+  if (!isReady(*next) && (isUsable || leader.of(*next).matchIndex < server_.commitIndex))
+    return std::nullopt;
+  yieldNotBefore_ = now + timeoutsBetweenHandovers * node_.settings.electionTimeout;
+  return next;
+}
+
+std::optional<ServerId> Handover::takePreferred(Time now) {
+  const auto isPreferred = [&](ServerId id) {
+    const Candidacy its = candidacyOf(id);
+    return its.priority > std::max(own_.priority, overruled()) && its.isSteady &&
+           health_.of(id) == MemberHealth::Healthy && isReady(id) && now >= peers_[id].retryAt;
+  };
+  const std::optional<ServerId> next =
+      bestOf(those(server_.configuration.allVoters(), isPreferred));
+  if (!next || server_.as<Leader>()->beyond.changing) return std::nullopt;
+  const auto pauseAfter = [&](int attempts) {
+    return (timeoutsBetweenHandovers << std::min(attempts, maxHandoverDoublings)) *
+           node_.settings.electionTimeout;
+  };
+  Peer& peer = peers_[*next];
+  if (now > peer.retryAt + pauseAfter(maxHandoverDoublings)) peer.attempts = 0;
+  peer.retryAt = now + pauseAfter(peer.attempts++);
+  node_.host.report(event::PriorityTransfer{*next, peer.candidacy.priority});
+  return next;
+}
+
+void Handover::describe(Status& status) const {
+  const Candidacy leader = candidacyOf(status.leader.value_or(0));
+  for (MemberStatus& member : status.members) {
+    member.priority = candidacyOf(member.id).priority;
+    status.isPriorityOverruled |=
+        member.isVoter && leader.priority < member.priority && member.priority <= leader.overruled;
+  }
+}
+
+}  // namespace raft::node
