@@ -77,8 +77,8 @@ struct MemberStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): a re
   bool isStandby = false;
   // Its Options::priority, as last heard.
   std::uint32_t priority = 0;
-  // Its state includes all that was committed this long ago. The bound is renewed twice in each
-  // election timeout, and grows while the member is silent. Nothing if none is known.
+  // Its state and its disk have all that was committed this long ago. The bound is renewed twice in
+  // each election timeout, and grows while the member is silent. Nothing if none is known.
   std::optional<Duration> lagTime = {};
 };
 

@@ -155,9 +155,9 @@ class Replica {
   }
 
   // As read(), but on the state that this member has applied, which is committed and may be old. It
-  // sends no message and needs no quorum, also after a restart. A crash can set that state back by
-  // the last half second. A member without its cluster's state fails with NoState, and a diverged
-  // or stopped one fails as for read().
+  // sends no message and needs no quorum, also after a restart. A crash sets that state back to
+  // the last commit on its disk, usually by under half a second. A member without its cluster's
+  // state fails with NoState, and a diverged or stopped one fails as for read().
   //
   // It waits until the state is within `bounds`. If the state is not known to be as young as
   // `maxAge`, the call becomes a read().

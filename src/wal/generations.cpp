@@ -83,7 +83,8 @@ Result<bool> hasEntry(Folder& folder, const Generation& generation, EntryId entr
 }
 
 Result<std::vector<Generation>> listGenerations(Folder& folder, std::uint64_t identity,
-                                                std::span<const Generation> known) {
+                                                std::span<const Generation> known,
+                                                bool needsLiveLog) {
   // In this order, it misses no segment that another thread retires meanwhile.
   std::map<std::uint64_t, std::string_view> prefixes;
   for (const std::string_view prefix : {segmentPrefix, retiredPrefix}) {
@@ -96,7 +97,10 @@ Result<std::vector<Generation>> listGenerations(Folder& folder, std::uint64_t id
     const auto header = readSegmentHeader(folder, identity, number, prefix);
     const Result<> added =
         header ? addSegment(folder, *header, known, all) : std::unexpected(header.error());
-    if (!added && !added.error().isDamage()) return std::unexpected(added.error());
+    if (added) continue;
+    const bool isNeeded =
+        needsLiveLog && prefix == segmentPrefix && added.error().code == Error::Code::Unreadable;
+    if (isNeeded || !added.error().isDamage()) return std::unexpected(added.error());
   }
   return all;
 }

@@ -17,9 +17,11 @@ struct Generation {
 };
 
 // Returns the oldest first, and leaves out a segment that begins with damage. An earlier result as
-// `known` saves reading its checkpoints again.
+// `known` saves reading its checkpoints again. With `needsLiveLog`, a failed read of a segment that
+// is not retired is an error.
 Result<std::vector<Generation>> listGenerations(Folder& folder, std::uint64_t identity,
-                                                std::span<const Generation> known = {});
+                                                std::span<const Generation> known = {},
+                                                bool needsLiveLog = false);
 // Returns the newest one that may have the entry after `index`, or null.
 const Generation* generationAfter(std::span<const Generation> generations, Index index);
 // Generation::base, from its first segment.

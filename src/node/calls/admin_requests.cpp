@@ -134,6 +134,10 @@ AdminRequests::Outcome AdminRequests::advanceTransfer(AdminRequest& request,
   if (!leader) return std::nullopt;
   if (request.firstLeader == ServerId{0}) request.firstLeader = *leader;
   const bool isToAny = request.id == ServerId{0};
+  // The leader must hear even of a transfer to itself, which overrules priorities.
+  if (*leader == request.id && !request.hasBegun &&
+      !(forwarder && forwarder->requestTransfer(request.id)))
+    return std::nullopt;
   if (isToAny ? *leader != request.firstLeader : *leader == request.id) return *leader;
   const ServerSet others = view.server.configuration.allVoters() - ServerSet{*leader};
   if (!request.hasBegun && isToAny && others.empty()) {

@@ -31,7 +31,7 @@ bool Forwarder::submit(const machine::Payload& payload) {
 }
 
 bool Forwarder::requestTransfer(ServerId to) {
-  if (inbox_.leads(route_.term)) inbox_.transferLeadership(to, true);
+  if (inbox_.leads(route_.term)) inbox_.transferLeadership(to, Handover::Initiator::Operator);
   if (route_.link != 0) links_.send(route_.link, TransferRequest{route_.term, to});
   return route_.exists();
 }

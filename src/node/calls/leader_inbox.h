@@ -50,7 +50,7 @@ class LeaderInbox {
   void requestReadIndex(ServerId from, LinkId link, std::uint64_t requestId);
   // `to` is 0 for the best successor. Does nothing during a transfer, or if that member cannot
   // lead.
-  void transferLeadership(ServerId to, bool isByOperator = false);
+  void transferLeadership(ServerId to, Handover::Initiator initiator = Handover::Initiator::Leader);
   // Appends a SetTime entry at once, or drops the request.
   void setTime(std::uint64_t requestId);
 

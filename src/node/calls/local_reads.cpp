@@ -59,7 +59,9 @@ void LocalReads::expire(Time now, const Reason& why) {
     if (read.done) nextDeadline_ = std::min(nextDeadline_, read.deadline);
   }
   std::erase_if(reads_, [](const auto& it) { return !it.second.done; });
-  for (const auto& done : ended) done(notDone(why.code, "The read was not done. " + why.text));
+  const std::string text = words("The read was not done; this member has applied entry ",
+                                 node_.applier.lastApplied(), ". ", why.text);
+  for (const auto& done : ended) done(notDone(why.code, text));
 }
 
 }  // namespace raft::node

@@ -134,12 +134,13 @@ std::optional<machine::Payload> nextRegistration(const ClusterView& view) {
     const auto known = std::ranges::find(view.table, newcomer.identity, &MemberRecord::identity);
     if (known != view.table.end()) continue;
     const bool isStandby = view.links.asksAsStandby(newcomer);
+    if (isStandby && !whyNoStandby(view).empty()) continue;
     if (!memberAt(view.table, newcomer.address)) {
       const machine::AddMember addition{newcomer.identity, newcomer.address};
-      if (!isStandby) return addition;
-      if (whyNoStandby(view).empty()) return machine::AddStandby{addition};
+      return isStandby ? machine::Payload(machine::AddStandby{addition}) : addition;
     }
     const std::optional<ServerId> former = formerSelfOf(view, newcomer);
+    if (former && view.standbys.contains(*former) && !isStandby) continue;  // it would get a vote
     if (former && mayReconfigure(view) && whyIndispensable(view, *former).empty())
       return machine::BeginRemoval{*former};
   }

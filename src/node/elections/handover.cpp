@@ -20,8 +20,8 @@ void Handover::tick(Time now) {
   tell({.priority = own_.priority,
         .isStopping = own_.isStopping,
         .isReady = couldWin && node_.applier.isMachineAvailable(),
-        .isSteady = now - unfitAt_ >= timeoutsUntilSteady * node_.settings.electionTimeout,
-        .overruled = overruled()});
+        .isSteady = now - unfitAt_ >= timeoutsUntilSteady * server_.settings.electionTimeoutMin,
+        .overruledPriority = overruledPriority()});
 }
 
 void Handover::onStopping() {
@@ -58,14 +58,18 @@ Candidacy Handover::candidacyOf(ServerId member) const {
   return {.priority = peer.candidacy.priority, .isReady = false};
 }
 
-std::uint32_t Handover::overruled() const {
-  return server_.isLeader() && server_.currentTerm == notice_.term + 1 ? notice_.overruled : 0;
+std::uint32_t Handover::overruledPriority() const {
+  return server_.isLeader() && server_.currentTerm == notice_.term + 1 ? notice_.overruledPriority
+                                                                       : 0;
 }
 
-void Handover::announce(ServerId to, bool isByOperator) {
+void Handover::announce(ServerId to, Initiator initiator) {
+  const bool isByOperator = initiator == Initiator::Operator;
   TransferNotice notice{server_.currentTerm};
   for (const ServerId voter : isByOperator ? server_.configuration.allVoters() : ServerSet())
-    notice.overruled = std::max(notice.overruled, candidacyOf(voter).priority);
+    notice.overruledPriority = std::max(notice.overruledPriority, candidacyOf(voter).priority);
+  if (to == server_.id)
+    notice_ = {notice.term - 1, notice.overruledPriority};  // as from its predecessor
   if (node_.links.speaks(to, handoverProtocol)) node_.links.send(node_.links.to(to), notice);
 }
 
@@ -153,12 +157,13 @@ std::optional<ServerId> Handover::takeDueSuccessor(Time now) {
 std::optional<ServerId> Handover::takePreferred(Time now) {
   const auto isPreferred = [&](ServerId id) {
     const Candidacy its = candidacyOf(id);
-    return its.priority > std::max(own_.priority, overruled()) && its.isSteady &&
+    return its.priority > std::max(own_.priority, overruledPriority()) && its.isSteady &&
            health_.of(id) == MemberHealth::Healthy && isReady(id) && now >= peers_[id].retryAt;
   };
   const std::optional<ServerId> next =
       bestOf(those(server_.configuration.allVoters(), isPreferred));
-  if (!next || server_.as<Leader>()->beyond.changing) return std::nullopt;
+  const bool hasCommitted = server_.log.term(server_.commitIndex) == server_.currentTerm;
+  if (!next || !hasCommitted || server_.as<Leader>()->beyond.changing) return std::nullopt;
   const auto pauseAfter = [&](int attempts) {
     return (timeoutsBetweenHandovers << std::min(attempts, maxHandoverDoublings)) *
            node_.settings.electionTimeout;
@@ -174,8 +179,8 @@ void Handover::describe(Status& status) const {
   const Candidacy leader = candidacyOf(status.leader.value_or(0));
   for (MemberStatus& member : status.members) {
     member.priority = candidacyOf(member.id).priority;
-    status.isPriorityOverruled |=
-        member.isVoter && leader.priority < member.priority && member.priority <= leader.overruled;
+    status.isPriorityOverruled |= member.isVoter && leader.priority < member.priority &&
+                                  member.priority <= leader.overruledPriority;
   }
 }
 

@@ -14,6 +14,8 @@ namespace raft::node {
 
 class Handover {
  public:
+  enum class Initiator : std::uint8_t { Leader, Operator };
+
   Handover(const NodeParts& node, const ClusterHealth& health, const ElectionTiming& timing)
       : node_(node), server_(node.server), health_(health), timing_(timing) {}
 
@@ -35,7 +37,7 @@ class Handover {
   // The voter that should get the lead now: this member is unhealthy, leaves, or is not preferred.
   std::optional<ServerId> takeDueSuccessor(Time now);
   // Call it before each transfer.
-  void announce(ServerId to, bool isByOperator);
+  void announce(ServerId to, Initiator initiator);
 
  private:
   struct Peer {
@@ -50,7 +52,7 @@ class Handover {
 
   Candidacy candidacyOf(ServerId member) const;
   void tell(const Candidacy& own);
-  std::uint32_t overruled() const;
+  std::uint32_t overruledPriority() const;
   ServerSet candidates() const;
   bool isLeaving(ServerId member) const;
   bool isReady(ServerId voter) const;

@@ -58,6 +58,7 @@ std::string Bootstrapper::tryToCreate() {
   const Links::Answer own = {roster_.self, links_.ownProcess(), settings_.standby};
   std::vector<MemberRecord> founders;
   std::string restorer;
+  bool hasBackup = false;
   for (const std::string& address : listed) {
     const auto answer = address == settings_.address ? own : links_.answerAt(address);
     if (!answer) {
@@ -73,11 +74,14 @@ std::string Bootstrapper::tryToCreate() {
     if (std::ranges::count(founders, answer->peer.identity, &MemberRecord::identity) != 0) {
       return words(waits, address, " has a copy of another member's data directory. Empty it.");
     }
+    hasBackup |= answer->process.bootstrapsFromBackup;
     if (answer->asksAsStandby) continue;  // it joins afterwards
     founders.push_back(answer->peer);
     if (restorer.empty() && answer->process.bootstrapsFromBackup) restorer = address;
   }
   if (founders.empty()) return words(waits, option, " names only standbys. Add the voters.");
+  if (hasBackup && restorer.empty())
+    return waits + "only a standby has the backup. Give it to a voter.";
   isRestoreDue_ = restorer == settings_.address;
   if (restorer.empty() && founders.front() == roster_.self)
     createCluster(roster_, std::move(founders), hashOf(host_.nonce()));
@@ -128,7 +132,10 @@ void Bootstrapper::watchOwnAddress() {
                   *holder, " at another member; this one then joins by itself (", names.manual,
                   ", \"Replace a member\").")
           : words("This member is empty, and ", taken,
-                  "It replaces that member as soon as the others have a majority. If a majority "
+                  "It replaces that member as soon as the others have a majority; a standby, only "
+                  "if this one has ",
+                  names.standby,
+                  ", too. If a majority "
                   "has lost its data, or all others are being removed, run ",
                   names.recover, " at a survivor (", names.manual, ")."));
 }

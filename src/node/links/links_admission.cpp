@@ -204,11 +204,12 @@ bool Links::asksAsStandby(const MemberRecord& newcomer) const {
 
 void Links::refuseStandbys(const std::function<std::string()>& why) {
   for (auto& [id, link] : links_) {
-    if (!link.isNewcomer() || !link.asksAsStandby || link.standbyRefusal == why()) continue;
-    link.standbyRefusal = why();
-    append(link, StandbyRefusal{link.standbyRefusal});
-    if (link.standbyRefusal.empty()) continue;
-    reportOnce(event::PeerRefused{link.peer().address, "it is a standby, but " + why()});
+    if (!link.isNewcomer() || !link.asksAsStandby) continue;
+    const std::string reason = why();
+    if (std::exchange(link.standbyRefusal, reason) == reason) continue;
+    append(link, StandbyRefusal{reason});
+    if (!reason.empty())
+      reportOnce(event::PeerRefused{link.peer().address, "it is a standby, but " + reason});
   }
 }
 

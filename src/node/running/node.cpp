@@ -286,7 +286,7 @@ void RunningNode::tick() {
   if (!isActive()) return;
   watchHealth(now);
   reporter_.tick(now);
-  age_.tick(applier_.lastApplied());
+  age_.tick(std::min(applier_.lastApplied(), server_.durableIndex));
   storage_.compact(clock_.now(), clock_.runningTime());
   reconcileMembers();
   detector_.followConnections();

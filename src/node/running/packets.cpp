@@ -83,7 +83,7 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
       announcer_.onClientsAt(from);
       if (inbox_.leads(it.term)) inbox_.requestReadIndex(from, link, it.requestId);
     } else if constexpr (std::same_as<Kind, TransferRequest>) {
-      if (inbox_.leads(it.term)) inbox_.transferLeadership(it.to, true);
+      if (inbox_.leads(it.term)) inbox_.transferLeadership(it.to, Handover::Initiator::Operator);
     } else if constexpr (std::same_as<Kind, SetTimeRequest>) {
       if (inbox_.leads(it.term)) inbox_.setTime(it.requestId);
     } else if constexpr (std::same_as<Kind, PromoteRequest>) {

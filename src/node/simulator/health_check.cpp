@@ -86,7 +86,10 @@ void checkThatOnlyStoringMembersCount(Cluster& cluster, std::vector<SimulatedMem
     sick.insert(member->lastId());
     std::erase(members, member);
   }
-  disks.run(200ms + timeline.upTo(500ms));
+  Duration untilMeasured = {};
+  for (const SimulatedMember* member : all)
+    untilMeasured = std::max(untilMeasured, member->settings.electionTimeout);
+  disks.run(untilMeasured + 50ms + timeline.upTo(500ms));
 
   const SimulatedMember& needed = *timeline.oneOf(members);
   SimulatedMember& asked = *timeline.oneOf(members);

@@ -161,13 +161,15 @@ bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) {
            });
   };
   // A member with `bootstrap` replaces the one whose address it has got, also a founder that has
-  // yet to start.
+  // yet to start, or to hear of the founding.
   const auto hasSharedAddress = [&](const Process& own) {
     const auto isSelf = [&](const Process& it) {
       return it.cluster == process.cluster && it.id == process.id;
     };
-    return isSelf(own) && std::ranges::any_of(processes_, [&](const Process& other) {
+    const bool wasSelf = own.cluster == 0 && own.directory == process.directory;
+    return (isSelf(own) || wasSelf) && std::ranges::any_of(processes_, [&](const Process& other) {
              return other.settings.address == own.settings.address && !isSelf(other) &&
+                    (!wasSelf || other.directory != own.directory) &&
                     !other.settings.bootstrap.empty() &&
                     (other.startedAt >= own.startedAt ||
                      (!own.settings.cluster.empty() && other.cluster == own.cluster));

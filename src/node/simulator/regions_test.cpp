@@ -124,6 +124,24 @@ TEST_F(Regions, ATransferOverrulesThePrioritiesOfItsTime) {
   EXPECT_FALSE(second.status().isPriorityOverruled);
 }
 
+TEST_F(Regions, ATransferToTheLeaderOverrulesThemToo) {
+  prefer(third);
+  ASSERT_TRUE(leadsWithin(third, 5s));
+  stop(third);
+  ASSERT_TRUE(cluster.await(first.transfer(leader().lastId(), 5s)));
+  ASSERT_TRUE(third.start());
+  EXPECT_FALSE(leadsWithin(third, 10s));
+}
+
+TEST_F(Regions, AStandbyLagsByWhatItsDiskLacks) {
+  SimulatedMember& standby = addStandby();
+  timeline.run(1s);
+  standby.stall(Worker::Log, 4s);
+  ASSERT_TRUE(write(first));
+  timeline.run(3s);
+  EXPECT_GT(statusOf(standby).lagTime, 2900ms);
+}
+
 TEST_F(Regions, ThreeStandbysAndAVoterMayDie) {
   for (int i = 0; i < 3; ++i) EXPECT_TRUE(write(addStandby()));
   timeline.run(1s);
@@ -171,6 +189,26 @@ TEST(Standby, InABootstrapListIsNoFounder) {
   ASSERT_TRUE(cluster.await(standby.call({}, 10s)));
   EXPECT_EQ(standby.lastId(), ServerId{4});
   EXPECT_TRUE(standby.status().members.at(3).isStandby);
+
+  standby.crash(Crash::Kill);
+  SimulatedMember& wiped = cluster.newMember();
+  wiped.settings = standby.settings;
+  for (const bool hasOption : {false, true}) {
+    wiped.settings.standby = hasOption;
+    ASSERT_TRUE(wiped.start());
+    EXPECT_EQ(cluster.await(wiped.call({}, 10s)).has_value(), hasOption);
+    wiped.crash(Crash::Kill);
+  }
+}
+
+TEST(Standby, WithTheOnlyBackupLetsNoEmptyClusterBegin) {
+  Cluster cluster(1, 2);
+  cluster.useBootstrap();
+  cluster.members[1].settings.standby = cluster.members[1].serviceSettings.bootstrapsFromBackup =
+      true;
+  for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
+  cluster.timeline.run(5s);
+  EXPECT_THAT(cluster.members[0].status().problem, HasSubstr("Give it to a voter"));
 }
 
 TEST_F(Regions, ALoneMemberReadsLocallyWithinItsBounds) {

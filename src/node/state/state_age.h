@@ -16,6 +16,7 @@ class StateAge {
   StateAge(Host& host, const Settings& settings, const Server& server, Links& links)
       : host_(host), settings_(settings), server_(server), links_(links) {}
 
+  // `applied` must be on the disk, too, since the age also tells what a recovery would lose.
   void tick(Index applied);
   void receive(LinkId link, ServerId from, const LogEndRequest& request);
   void receive(LinkId link, ServerId from, const LogEnd& end);

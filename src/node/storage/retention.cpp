@@ -108,7 +108,7 @@ bool hasHistory(const Directory& directory, std::uint64_t identity, Index snapsh
 // It spares each snapshot that a log on the disk may name.
 std::optional<Index> removeOldestHistory(wal::Folder& folder, std::uint64_t identity) {
   const auto before = folder.list();
-  const auto logs = wal::listGenerations(folder, identity);
+  const auto logs = wal::listGenerations(folder, identity, {}, /*needsLiveLog=*/true);
   if (!before || !logs || logs->empty()) return std::nullopt;
   const bool isRetired =
       logs->size() > 1 && logs->front().segments.front().prefix == wal::retiredPrefix;

@@ -282,13 +282,13 @@ struct QuorumNotice {  // precedes the Hello for a recovered cluster (node/membe
 struct Candidacy {  // is sent on each new connection, and when it changes
   std::uint32_t priority = 0;
   bool isStopping = false;
-  bool isReady = true;          // it reaches a majority, and could serve a read
-  bool isSteady = false;        // it has been healthy, and has reached a majority, for a while
-  std::uint32_t overruled = 0;  // for a leader: that of its TransferNotice
+  bool isReady = true;    // it reaches a majority, and could serve a read
+  bool isSteady = false;  // it has been healthy, and has reached a majority, for a while
+  std::uint32_t overruledPriority = 0;  // for a leader: that of its TransferNotice
 };
 struct TransferNotice {  // from the leader of `term`, before its TimeoutNow
   Term term = 0;
-  std::uint32_t overruled = 0;  // the highest priority that an operator has decided against
+  std::uint32_t overruledPriority = 0;  // the highest priority that an operator has decided against
 };
 struct StandbyRequest {};  // precedes the ProcessReport of an empty member that wants no vote
 struct StandbyRefusal {

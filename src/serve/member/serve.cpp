@@ -88,6 +88,8 @@ Result<> resolveFirstStart(ServerSettings& settings, bool waitsForAdd) {
         "--restore creates a cluster of one, so it cannot be combined with --cluster, --join or "
         "--wait-for-add. Restore at one member, and start the others with --join and its --peer");
   }
+  if (!settings.restore.empty() && member.standby)
+    return notDone("--restore makes this member a voter: leave out --standby");
   if (!namesMembers && !waitsForAdd) member.cluster = {member.address};
   return {};
 }
@@ -232,6 +234,20 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
   return exitSuccess;
 }
 
+void logUnknownPeers(const ServeFlags& flags, const Options& member) {
+  const std::vector<std::string>& listed =
+      member.bootstrap.empty() ? member.cluster : member.bootstrap;
+  for (const auto& [peer, priority] : flags.priorities) {
+    if (peer.empty() || peer == member.address || listed.empty() ||
+        std::ranges::count(listed, peer) != 0)
+      continue;
+    writeLog({"other", "priorityUnmatched",
+              "--priority names " + peer +
+                  ", which the list of members lacks. It counts only for a member with exactly "
+                  "that --peer."});
+  }
+}
+
 }  // namespace
 
 Subcommand serveSubcommand() {
@@ -243,6 +259,7 @@ Subcommand serveSubcommand() {
     if (const auto problem = redis::checkLua()) {
       return refuseToServe(notDone(*problem).error(), flags->logsJson);
     }
+    logUnknownPeers(*flags, settings->member);
     return serveUntilStopped(*settings, flags->logsJson);
   };
   return {.name = "serve",

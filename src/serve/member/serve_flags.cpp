@@ -49,6 +49,8 @@ Flag priorityFlag(std::map<std::string, std::uint64_t>& out) {
           return read;
         each.erase(0, sign + 1);
       }
+      if (each.contains(':'))
+        return notDone(text::quoted(each) + " has no priority: expected PEER=N, without spaces");
       if (out.contains(address))
         return notDone(
             "a member has two priorities: expected one number, or a list such as "
