@@ -40,6 +40,18 @@ class SickDisks {
     timeline_.runUntil(renew, duration);
   }
 
+  // A member may have all the room that it needs, until its log grows.
+  void awaitAlarms() {
+    for (SimulatedMember* member : full_) {
+      for (int i = 0; i < 30 && member->isAwake(); ++i) {
+        if (std::ranges::count(member->status().alarms, Error::Code::DiskFull, &Alarm::code) != 0)
+          break;
+        member->call({}, 1s);
+        run(100ms);
+      }
+    }
+  }
+
   template <class T>
   bool succeeds(const FutureResult<T>& answer) {
     for (int i = 0; i < 200 && !answer->has_value(); ++i) run(100ms);
@@ -86,10 +98,8 @@ void checkThatOnlyStoringMembersCount(Cluster& cluster, std::vector<SimulatedMem
     sick.insert(member->lastId());
     std::erase(members, member);
   }
-  Duration untilMeasured = {};
-  for (const SimulatedMember* member : all)
-    untilMeasured = std::max(untilMeasured, member->settings.electionTimeout);
-  disks.run(untilMeasured + 50ms + timeline.upTo(500ms));
+  disks.awaitAlarms();
+  disks.run(200ms + timeline.upTo(500ms));
 
   const SimulatedMember& needed = *timeline.oneOf(members);
   SimulatedMember& asked = *timeline.oneOf(members);

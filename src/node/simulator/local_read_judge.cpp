@@ -5,15 +5,14 @@
 
 namespace raft::node::simulator {
 
-// The reads end, since the last checks of a run need idle members.
+// The reads end, since the last checks of a run need idle members. They come one at a time, so
+// that a small budget has room for the clients.
 void LocalReadJudge::beforeStart(SimulatedMember& member) { keepReading(member, 30); }
 
 void LocalReadJudge::keepReading(SimulatedMember& member, int left) {
+  if (left == 0) return;
   member.post(timeline_.now() + timeline_.upTo(timeline_.oneIn(3) ? 2ms : 600ms),
-              [this, &member, left] {
-                read(member);
-                if (left > 1) keepReading(member, left - 1);
-              });
+              [this, &member, left] { read(member, left); });
 }
 
 void LocalReadJudge::stepped(const SimulatedMember& member, const Effects&, const Server& server) {
@@ -26,7 +25,7 @@ Index LocalReadJudge::committedAt(Time time) const {
   return later == commits_.begin() ? Index{0} : std::prev(later)->second;
 }
 
-void LocalReadJudge::read(SimulatedMember& member) {
+void LocalReadJudge::read(SimulatedMember& member, int left) {
   ReadBounds bounds;
   if (timeline_.oneIn(3)) {
     const Status other = timeline_.oneOf(cluster_.members).status();
@@ -41,6 +40,7 @@ void LocalReadJudge::read(SimulatedMember& member) {
   const Duration timeout = timeline_.upTo(500ms);
   const Time deadline = member.ownTime(timeline_.now() + timeout);
   member.readLocal(bounds, timeout, [=, this, &member](const Result<>& done) {
+    keepReading(member, left - 1);
     if (done) return checkState(member, least);
     const Status status = member.status();
     const Error::Code code = done.error().code;

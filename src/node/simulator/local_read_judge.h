@@ -19,7 +19,7 @@ class LocalReadJudge final : public Judge {
 
  private:
   void keepReading(SimulatedMember& member, int left);
-  void read(SimulatedMember& member);
+  void read(SimulatedMember& member, int left);
   void checkState(const SimulatedMember& member, Index least);
   Index committedAt(Time time) const;
 

@@ -166,10 +166,12 @@ bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) {
     const auto isSelf = [&](const Process& it) {
       return it.cluster == process.cluster && it.id == process.id;
     };
-    const bool wasSelf = own.cluster == 0 && own.directory == process.directory;
+    const bool wasSelf =
+        own.cluster == 0 && (own.directory == process.directory || process.volume.lineage.isCopied);
     return (isSelf(own) || wasSelf) && std::ranges::any_of(processes_, [&](const Process& other) {
              return other.settings.address == own.settings.address && !isSelf(other) &&
-                    (!wasSelf || other.directory != own.directory) &&
+                    (!wasSelf ||
+                     (other.directory != own.directory && other.cluster == process.cluster)) &&
                     !other.settings.bootstrap.empty() &&
                     (other.startedAt >= own.startedAt ||
                      (!own.settings.cluster.empty() && other.cluster == own.cluster));
