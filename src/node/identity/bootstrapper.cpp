@@ -101,7 +101,8 @@ void Bootstrapper::watchContacts() {
   const bool hasWaited = contacts.hasTriedAll() && host_.now() >= standNotBefore_;
   mayStand_ = (hasWaited || !(isEmptyFounder || contacts.yieldsToOthers())) &&
               !links_.isLookingForOldCluster();
-  std::string sentence = contacts.alarm();
+  // An empty member soon forgets a cluster that it no longer sees, and then joins the other one.
+  std::string sentence = ticksWithoutCluster_ == 0 ? contacts.alarm() : "";
   whyNotServing_ = {Error::Code::OtherCluster, contacts.mustNotServe() ? sentence : ""};
   if (roster_.founders > 1 && server_.currentTerm == Term{0} && !sentence.empty()) {
     sentence += words(" To join it, start this member with an empty data directory and ",

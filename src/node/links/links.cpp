@@ -330,9 +330,13 @@ void Links::tick(const std::vector<std::string>& joiningAddresses) {
   continueLook();
   probe(missing);
   if (now >= disputedUntil_) contacts_.endDispute();
+  // A founder must have heard of all empty members lately, by its own timeout, which may be
+  // shorter.
+  const Duration pingAfter =
+      settings_.electionTimeout / (roster_.self.id == ServerId{0} ? heartbeatsPerTimeout : 1);
   for (auto& [id, link] : links_) {
     if (!link.isProbe()) missing.erase(link.dialledAddress);
-    const bool isIdle = link.out.empty() && now - link.lastSentAt >= settings_.electionTimeout;
+    const bool isIdle = link.out.empty() && now - link.lastSentAt >= pingAfter;
     if (isIdle && link.handshake.hasGreeted() && !link.handshake.isRefused()) append(link, Ping{});
     if (now - link.lastReceivedAt > timeoutsUntilDisconnect * settings_.electionTimeout)
       silent.push_back(id);

@@ -14,14 +14,6 @@ Duration timeToSettle(const Cluster& cluster) {
   return 20 * timeout;
 }
 
-// An idle member pings once in its own election timeout, which may exceed a peer's patience.
-bool hasRarePings(const Cluster& cluster, const SimulatedMember& listener) {
-  return std::ranges::any_of(cluster.members, [&](const SimulatedMember& it) {
-    return it.settings.electionTimeout >
-           timeoutsUntilUnresponsive * listener.settings.electionTimeout;
-  });
-}
-
 }  // namespace
 
 bool CauseJudge::isCalmSince(Time time) const {
@@ -91,8 +83,6 @@ bool CauseJudge::hasCause(const SimulatedMember& member, Error::Code code) {
                return it.settings.maxVersion.has_value();
              });
     case BootstrapWaits:
-      if (hasRarePings(cluster_, member)) return true;
-      [[fallthrough]];
     case CommitStalled:
     case FetchFails:
     case NoLeader:

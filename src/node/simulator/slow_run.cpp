@@ -181,7 +181,7 @@ class SlowRun {
     return 5s + environment_.lookupTime + (40 * (environment_.syncTime + environment_.roundTrip));
   }
 
-  // Each explains one election, and the priorities of the leaders rise with it.
+  // Each explains the elections until one is won, and the priorities of the leaders rise with it.
   void noteTransfer(const SimulatedMember& leader, const Event& event) {
     const auto* transfer = std::get_if<event::PriorityTransfer>(&event);
     if (transfer && transfer->priority > leader.settings.priority)
@@ -189,6 +189,9 @@ class SlowRun {
   }
 
   void judgeTerm(const Server& server) {
+    if (transferredTerm_ > wonTerm_)
+      transferredTerm_ = std::max(transferredTerm_, server.currentTerm);
+    if (server.isLeader()) wonTerm_ = std::max(wonTerm_, server.currentTerm);
     if (!calmTerm_ || server.currentTerm <= std::max(*calmTerm_, transferredTerm_)) return;
     timeline_.fail(words("member ", server.id, " begins term ", server.currentTerm,
                          ", although the leader is healthy"));
@@ -261,6 +264,7 @@ class SlowRun {
   const Environment environment_;
   std::optional<Term> calmTerm_ = {};  // while no fault excuses an election
   Term transferredTerm_ = 0;
+  Term wonTerm_ = 0;
   std::uint64_t ballastBytes_ = 0;
   std::uint64_t values_ = 0;
   std::uint32_t newIps_ = 0;

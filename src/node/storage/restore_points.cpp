@@ -21,26 +21,40 @@ class NoMachine final : public machine::Machine {
   MachineVersion knownVersion() const override { return UINT32_MAX; }
 };
 
-Duration firstTimeIn(std::string_view body) {
-  for (const Write& write : wal::decodeBody(body).value_or(std::vector<Write>())) {
-    if (write.from == Index{0}) continue;
-    for (const Entry& entry : write.entries) {
-      if (const Duration time = timeOfEntry(entry); time != Duration()) return time;
+// The first entry of a log that has a time. Until it is committed, a later write may replace it.
+struct FirstTime {
+  Index index = {};
+  Duration time = {};
+  bool isCommitted = false;
+
+  void follow(const Write& write) {
+    if (write.from == Index{0}) {
+      for (const wal::EntryId& commit : wal::commitsIn(write))
+        isCommitted |= time != Duration() && commit.index >= index;
+      return;
+    }
+    if (write.from <= index) time = {};
+    for (std::size_t i = 0; i < write.entries.size() && time == Duration(); ++i) {
+      index = write.from + i;
+      time = timeOfEntry(write.entries[i]);
     }
   }
-  return {};
-}
+};
 
 wal::Result<Duration> timeOfFirstEntry(wal::Folder& folder, const wal::Generation& generation) {
+  FirstTime first;
   for (const wal::SegmentHeader& segment : generation.segments) {
     auto reader = wal::SegmentReader::open(folder, segment, 0);
+    if (!reader && first.time != Duration()) break;
     if (!reader) return std::unexpected(reader.error());
     reader->forgetChain();
     while (const auto record = reader->next().value_or(std::nullopt)) {
-      if (const Duration time = firstTimeIn(record->body); time != Duration()) return time;
+      for (const Write& write : wal::decodeBody(record->body).value_or(std::vector<Write>()))
+        first.follow(write);
+      if (first.isCommitted) return first.time;
     }
   }
-  return Duration();
+  return first.time;
 }
 
 // The empty state has no time, and neither has a restored one.
