@@ -16,6 +16,7 @@ import server_queues
 import server_rates
 import server_sustained
 import server_system_calls
+import server_tracking
 import server_types
 import server_users
 from server_bench import PEERS, Bench, Figures, Scale, add_memory
@@ -94,6 +95,8 @@ TABLES: Tables = {
     "sustained": ("Sustained writes", server_sustained.sustained),
     "lease-reads": ("Lease reads", server_leases.on_loopback),
     "lease-reads60": ("Lease reads across regions", server_leases.across_regions),
+    "tracking": ("Client-side caching", server_tracking.caching),
+    "field-expiry": ("Expiring hash fields", server_tracking.field_expiry),
     "users": ("Users", server_users.rates),
     **QUEUE_ROWS,
     "hit-rate": ("Cache hit rate", server_cache.hit_rate),

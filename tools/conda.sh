@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# usage: conda.sh helm|control-plane|actionlint|go
+# usage: conda.sh helm|control-plane|actionlint|go|redis
 # Installs these programs from conda-forge into build/, once, and prints their folder.
 # Exits with 77 if there is no conda.
 set -euo pipefail
@@ -13,7 +13,8 @@ case ${1:-} in
   control-plane) packages+=(kubernetes-server=1.34 kubernetes-client=1.34 etcd) ;;
   actionlint) packages=(actionlint=1.7) ;;
   go) packages=(go-nocgo=1.26) ;;
-  *) say "expected helm, control-plane, actionlint or go, not '$*'" && exit 2 ;;
+  redis) packages=(redis-server=8.8 redis-py=7) ;;
+  *) say "expected helm, control-plane, actionlint, go or redis, not '$*'" && exit 2 ;;
 esac
 prefix=$root/build/$1/env
 lock "$1"

@@ -98,12 +98,12 @@ void Evictor::evict(std::uint64_t extraKeys) {
 // An expired key of any database goes before a live one.
 void Evictor::freeOneKey() {
   for (Keyspace& keys : data_.databasesInUse()) {
-    if (keys.nextDeadline() < keys.now()) return keys.expireFirst();
+    if (keys.nextDeadline() < keys.now()) return void(keys.expireFirst());
   }
   const Candidate victim = chooseVictim();
   Keyspace& keys = data_.open(victim.database);
   const std::string key(victim.item->key());
-  keys.erase(key);
+  keys.erase(key, Change::Cause::Store);
   keys.notify(EventClass::Evicted, "evicted", key);
   if (request_.observer != nullptr) request_.observer->onEvicted();
 }

@@ -7,6 +7,7 @@
 #include "redis/acl/audit.h"
 #include "redis/acl/denial_log.h"
 #include "redis/acl/users.h"
+#include "redis/keyspace/changes.h"
 #include "redis/protocol/words.h"
 
 namespace raft::redis {
@@ -45,6 +46,11 @@ struct Observer {
   // After a request whose scripts were denied calls.
   std::function<void(acl::UserId, std::string_view address, std::span<const acl::DeniedAttempt>)>
       onCallsDenied = [](auto, auto, auto) {};
+  // The store fills this, and then calls onApplied(), without a request after a change of the time.
+  ChangeList* changes = nullptr;
+  std::function<void(std::string_view request)> onApplied = [](std::string_view) {};
+
+  bool wantsChanges() const { return changes != nullptr && changes->isWanted; }
 };
 
 }  // namespace raft::redis

@@ -36,6 +36,10 @@ constexpr auto patterns = std::to_array<std::string_view>({
     "LRANGE lK 0 -1",
     "HSET hK N V",
     "HDEL hK N",
+    "HSETEX hK PX N FIELDS 2 K V K V",
+    "HPEXPIRE hK N FIELDS 1 K",
+    "HGETEX hK PERSIST FIELDS 1 K",
+    "SORT lK ALPHA STORE lK",
     "SADD tK N V",
     "SPOP tK",
     "SUNIONSTORE tK tK tK",
@@ -55,7 +59,7 @@ constexpr auto patterns = std::to_array<std::string_view>({
     "SPUBLISH K V",
 });
 constexpr auto rarePatterns = std::to_array<std::string_view>(
-    {"FLUSHDB", "FLUSHALL", "SWAPDB K K", "SORT lK", "RENAME bK bK"});
+    {"FLUSHDB", "FLUSHALL", "SWAPDB K K", "DUMP lK", "RENAME bK bK"});
 
 using Command = std::vector<std::string>;
 

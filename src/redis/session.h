@@ -21,6 +21,7 @@
 #include "redis/request.h"
 #include "redis/sentinel_view.h"
 #include "redis/statistics.h"
+#include "redis/tracking/tracker.h"
 
 namespace raft::redis {
 
@@ -82,6 +83,7 @@ struct ServerContext {
   Waiters* waiters = nullptr;  // null: no command blocks
   pubsub::Census census = {};
   pubsub::Broker broker = pubsub::Broker(census);
+  tracking::Tracker tracker = {};
   Statistics statistics = {};
 
   std::map<std::uint64_t, RespSession*> sessions = {};
@@ -93,6 +95,11 @@ struct ServerContext {
   // Returns nothing if this version is in force. The rejection names `what`.
   std::optional<Rejection> checkInForce(MachineVersion version, std::string_view what);
   bool offers(const CommandSpec& command) { return !checkInForce(command); }
+  // For HELLO and INFO.
+  std::string_view reportedRedisVersion() const {
+    const bool is74 = followsRedis74(seenInForce) || whyNotInForce(firstVersionOfRedis74).empty();
+    return is74 ? redisVersion74 : redisVersion;
+  }
   // The cluster's `maxmemory` as far as this member knows it, or else its own limit.
   std::uint64_t memoryLimit() const;
   // Ends the sessions, subscriptions and waits that have lost their right. The store may call it in
@@ -146,6 +153,7 @@ struct ClientInfo {
   bool isAdmin = false;  // the client's last password was the admin's
   DatabaseIndex database = 0;
   std::string_view lastCommand = "NULL";  // the name in the command table
+  bool hasCachingChoice = false;          // CLIENT CACHING has come, and no other command since
 };
 
 // A session has at most one request pending, so its commands take effect in order. Pipelined
@@ -230,6 +238,7 @@ class RespSession {
   // Whether the pending request has the client's address. Earlier versions have no place for it.
   enum class Address : std::uint8_t { NotNeeded, Sent, Missing };
 
+  std::optional<PendingRequest> nextRequest(std::string& out);
   bool fitsBatch(const CommandSpec& command) const;
   bool mayBeRead(const CommandSpec& command) const;
   bool addToBatch(const CommandSpec& command, PendingRequest& request);
@@ -240,6 +249,7 @@ class RespSession {
   std::optional<PendingRequest> makeSingleRequest(const CommandSpec& command);
   std::optional<PendingRequest> makeCatchUpRequest(const Rejection& rejection);
   void completeExec(std::string_view answer, std::string& out);
+  void endRequest(std::size_t end);
   void markAnswered(std::size_t end);
 
   // session_full_disks.cpp

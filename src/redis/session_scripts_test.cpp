@@ -35,7 +35,7 @@ TEST_F(ARefusedScript, RunsByItsShaAfterALimitOrAnUnknownCommand) {
   for (const MachineVersion version : {MachineVersion(3), MachineVersion(4), latestVersion}) {
     server.version = version;
     for (const std::string& refused :
-         {slow, multi(slow), multi(quick + large), multi(large + quick), multi(quick + "SORT k\n"),
+         {slow, multi(slow), multi(quick + large), multi(large + quick), multi(quick + "DUMP k\n"),
           multi("SETRANGE k 9999 x\n" + quick), multi(inResp({"SCRIPT", "LOAD", text}) + large),
           slow + multi(call + large), slow + "MULTI\n" + call + "DISCARD\n"}) {
       EXPECT_THAT(talk(refused), HasSubstr("-E"));

@@ -100,7 +100,9 @@ void RespSession::resetLogin() {
 
 void RespSession::setUser(acl::UserPointer next) {
   if (!next) logoutsAtLogin_ = server_.defaultUser().logouts;
+  const bool isOther = next != subscriber.user;
   subscriber.user = std::move(next);
+  if (isOther) server_.tracker.onUserChanged(client.id);
   reviewSubscriptions();
 }
 
@@ -142,7 +144,11 @@ bool RespSession::dependsOnUsers(const CommandSpec& command) const {
 std::optional<PendingRequest> RespSession::makeUsersRequest(const CommandSpec& command) {
   const bool isConfirmed =
       subscriber.isAtSentinelPort || unansweredBytes() - parser_.length() >= unconfirmedBytes_;
-  if ((isConfirmed && server_.data() != nullptr) || !dependsOnUsers(command)) return std::nullopt;
+  // A cache sends PING to be sure that it has all invalidations.
+  const bool isBarrier =
+      command.is(CommandKind::Ping) && !transaction && server_.tracker.involves(client.id);
+  if ((isConfirmed && server_.data() != nullptr) || !(isBarrier || dependsOnUsers(command)))
+    return std::nullopt;
   unconfirmedBytes_ = 0;
   catchUp_ = CatchUp::Pending;
   return PendingRequest{.bytes = beginRequest({.limits = server_.limits}), .isReadOnly = true};
@@ -208,7 +214,8 @@ std::string RespSession::encodeHeader(bool sendsAddress) {
                        .database = client.database,
                        .isDiskFull = setsDiskFullFlag(),
                        .user = user() ? userId() : acl::idOfDefault(logoutsAtLogin_, isAdmin),
-                       .address = address_ == Address::Sent ? client.address : std::string()});
+                       .address = address_ == Address::Sent ? client.address : std::string(),
+                       .client = server_.tracker.involves(client.id) ? client.id : 0});
 }
 
 // Call it for each command that needsAddress(), in a batch that has begun.

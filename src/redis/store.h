@@ -18,7 +18,10 @@ class Store {
 
   Store() = default;
   // The observer must outlive the store.
-  explicit Store(const Observer* observer) : observer_(observer) { data_.setObserver(observer); }
+  explicit Store(const Observer* observer) : observer_(observer) {
+    data_.setObserver(observer);
+    data_.updateEventSources();
+  }
 
   // Runs a request by Context::version, and returns its answer. An invalid request changes nothing,
   // and gets one error. For one of a later format it throws std::runtime_error, which stops the
@@ -51,6 +54,8 @@ class Store {
   std::uint64_t digest() const { return data_.digest(); }
 
  private:
+  std::string run(const Context& context, std::string_view request);
+  void tellChanges(std::string_view request) const;
   void tellAudit(const Context& context, std::string_view address, const RequestState& request);
 
   Dataset data_ = {};

@@ -16,7 +16,8 @@
 //       requests that carry a user and an address
 //   6   keeps the ages of keys when the time is set back; undoes a script that any unknown command
 //       ends, and lets a rule deny one; can switch `default` off; has the members' own command of
-//       acl/logout.h; lets a named user add classes of keyspace events
+//       acl/logout.h; lets a named user add classes of keyspace events; has the rows with
+//       `.since = 6`, deadlines of hash fields, and the options of Redis 7.4
 //
 // A released version never changes: not its commands, options, prices or words. The recorded logs
 // in tests/released/ guard that.
@@ -32,6 +33,7 @@ constexpr MachineVersion firstEvictingVersion = 4;
 constexpr MachineVersion firstVersionWithUsers = 5;
 constexpr MachineVersion firstVersionWithAnyName = 6;  // see commands/absent.h
 constexpr MachineVersion firstVersionWithLogouts = 6;  // also that of `default`, by `off`
+constexpr MachineVersion firstVersionOfRedis74 = 6;
 
 constexpr bool undoesAtLimits(MachineVersion version) { return version.value >= 3; }
 constexpr bool pricesCacheMisses(MachineVersion version) { return version.value >= 3; }
@@ -47,6 +49,7 @@ constexpr bool rewordsHelp(MachineVersion version) { return version.value >= 5; 
 constexpr bool discountsCache(MachineVersion version) { return version.value >= 5; }
 constexpr bool keepsAgesAtTimeSet(MachineVersion version) { return version.value >= 6; }
 constexpr bool letsUsersAddEvents(MachineVersion version) { return version.value >= 6; }
+constexpr bool followsRedis74(MachineVersion version) { return version >= firstVersionOfRedis74; }
 
 // In versions 2 to 4, no budget, limit or price depends on the words or length of an error. What
 // a script itself does with an error's text, such as to store or to search it, cannot be helped.

@@ -30,11 +30,11 @@ constexpr auto scriptEndings = std::to_array<std::string_view>({
     "return redis.call('rename', 'no', 'key')",
     "return redis.call('info')",
     "return redis.pcall('info').err and 'fallback'",
-    "return pcall(redis.call, 'sort', 'l0') or 'fallback'",
-    "return redis.pcall('hexpire', 'h0', 1, 'fields', 1, 'f').err and 'fallback'",
+    "return pcall(redis.call, 'dump', 'l0') or 'fallback'",
+    "return redis.pcall('msetex', 1, 's0', 1).err and 'fallback'",
     "return pcall(function() return loadstring('') end) or 'fallback'",
     "return (cjson.new and cjson.new() or cjson).encode({1})",
-    "return redis.call('hexpire', 'h0', 1, 'fields', 1, 'f')",
+    "return redis.call('msetex', 1, 's0', 1)",
     "local r = {} for i = 1, 40 do r[i] = redis.pcall('rename', 'no', 'key') end return r",
     "local s = '' for i = 1, 200 do s = s .. i end return s",
     "local t = {} for i = 1, 300 do t['k' .. i] = i end return {next(t)}",
@@ -199,7 +199,7 @@ constexpr auto differences = std::to_array<Difference>({
     {4, "a script that fails at an unsupported call undoes its transaction",
      [](const Case& c) { return c.calls("redis.call('info')") && c.isUndoneFor("'info'"); }},
     {5, "so does one that fails at a call of Redis 7.4 or 8",
-     [](const Case& c) { return c.calls("redis.call('hexpire'") && c.isUndoneFor("'hexpire'"); }},
+     [](const Case& c) { return c.calls("redis.call('msetex'") && c.isUndoneFor("'msetex'"); }},
 });
 
 class ReleasedVersion : public testing::TestWithParam<std::uint32_t> {

@@ -35,6 +35,8 @@ NOT_COMPARED = {
     "it describes the server": "COMMAND CONFIG INFO ROLE SENTINEL SLOWLOG WAIT WAITAOF",
     "Redis 7 does not have it": "RAFT DELEX DELIFEQ",
     "its values differ in their bytes; see hyperloglog_test.py": "PFADD PFCOUNT PFMERGE",
+    "Redis 7.0 does not have it; see newer_redis_test.py": """HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT
+        HTTL HPTTL HEXPIRETIME HPEXPIRETIME HPERSIST HGETEX HSETEX HGETDEL""",
     "it concerns users; see rules_agreement_test.py": "ACL",
     "no script can be stopped": "SCRIPT|KILL",
 }

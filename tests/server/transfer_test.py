@@ -172,11 +172,11 @@ class Import(TransferTest):
             self.expect(done, 0)
             self.assertNotIn("Not ", done.stderr)
         pipeline(old.client(), [("GEOADD", "map", 1, 1, "a"), ("GEOADD", "map", 2, 2, "b"),
-                                ("CLIENT", "TRACKING", "ON"),
+                                ("CLIENT", "UNPAUSE"),
                                 ("CONFIG", "SET", "notify-keyspace-events", "xE"),
                                 ("CONFIG", "SET", "timeout", 300)])
         self.expect(run("import", url(old), self.file), 0,
-                    "has run 'client tracking' (1 call) and 'geoadd' (2 calls).",
+                    "has run 'client unpause' (1 call) and 'geoadd' (2 calls).",
                     "notify-keyspace-events 'xE'", "timeout '300'", "--idle-timeout")
 
     def test_the_names_of_the_source_stay_text_and_few(self):

@@ -48,6 +48,7 @@ nav:
           - server/cluster-clients.md
           - server/queues.md
           - server/memory.md
+          - server/caching.md
           - server/migrating.md
       - Operate the server:
           - server/deploying.md

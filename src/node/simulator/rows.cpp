@@ -59,6 +59,8 @@ const Row Rows::settings_[] = {
   {"message workload",         {  0,   0,   0,   0,   0,  50}},
   {"stream workload",          {  0,   0,   0,   0,   0,  25}},
   {"bulk workload",            {  0,   0,   0,   0,   0,  50}},
+  {"tracking workload",        {  0,   0,   0,   0,   0,  40}},
+  {"field workload",           {  0,   0,   0,   0,   0,  40}},
   {"user workload",            {  0,   0,   0,   0,   0,  50}},
 };
 

@@ -90,6 +90,11 @@ struct Denial {
 std::optional<Denial> check(const Rules& rules, const CommandSpec& command, Args args,
                             std::size_t database, std::uint64_t& work);
 
+// For a key that no command names. It adds the matching to `work`, and returns nothing if that
+// takes too many steps.
+std::optional<bool> allowsKey(const Rules& rules, std::string_view key, Access needed,
+                              std::uint64_t& work);
+
 // Whether the rules for channels and databases allow this subscription.
 bool maySubscribe(const Rules& rules, std::string_view name, bool isPattern);
 // Whether a message that matches an allowed subscription may be delivered. It may not if it is a

@@ -7,6 +7,7 @@
 #include "redis/acl/rules.h"
 #include "redis/commands/command.h"
 #include "redis/commands/glob.h"
+#include "redis/commands/sort.h"
 #include "redis/commands/streams_read.h"
 
 namespace raft::redis::acl {
@@ -53,6 +54,7 @@ Access accessToFirstKey(const CommandSpec& command, Args args) {
 
 Args movableKeysOf(Operands operands, const KeyRange& range, Args args) {
   if (operands == Operands::StreamRead) return streams::keysOfRead(args);
+  if (operands == Operands::Sort) return destinationOfSort(args);
   if (range.countAt == 0) return {};
   const Args rest = args.subspan(range.countAt + 1);
   const std::int64_t count = parseInteger(args[range.countAt]).value_or(0);
@@ -156,6 +158,14 @@ std::optional<Denial> check(const Rules& rules, const CommandSpec& command, Args
   if (denied == nullptr) return std::nullopt;
   if (steps == 0) return Denial{Reason::TooManySteps, entry.name};
   return Denial{channels.empty() ? Reason::Key : Reason::Channel, entry.name, *denied};
+}
+
+std::optional<bool> allowsKey(const Rules& rules, std::string_view key, Access needed,
+                              std::uint64_t& work) {
+  std::uint64_t steps = maxMatchSteps;
+  const bool isAllowed = matchesAny(rules.keys, key, needed, steps);
+  work += (maxMatchSteps - steps) * workPerMatchStep;
+  return isAllowed || steps != 0 ? std::optional(isAllowed) : std::nullopt;
 }
 
 bool maySubscribe(const Rules& rules, std::string_view name, bool isPattern) {

@@ -43,6 +43,7 @@ std::string flagsOf(RespSession& session) {
   if (session.subscriber.count() != 0) flags += 'P';
   if (session.transaction) flags += 'x';
   if (waiters != nullptr && waiters->isBlocked(session.client.id)) flags += 'b';
+  if (session.server().tracker.optionsOf(session.client.id) != nullptr) flags += 't';
   return flags.empty() ? "N" : flags;
 }
 
@@ -61,6 +62,8 @@ bool matchesFilter(RespSession& session, std::string_view filter, std::string_vi
   if (filter == "id") return value == std::to_string(client.id);
   if (filter == "addr") return value == client.address;
   if (filter == "laddr") return value == session.server().describe(client.id).localAddress;
+  if (filter == "maxage")
+    return session.server().describe(client.id).ageSeconds >= parseInteger(value);
   if (filter == "user") return value == session.userName();
   return equalsIgnoreCase(value, session.subscriber.count() != 0 ? "pubsub" : "normal");
 }
@@ -71,6 +74,8 @@ std::string checkFilter(std::string_view filter, std::string_view value) {
     return std::ranges::any_of(words, [value](auto word) { return equalsIgnoreCase(value, word); });
   };
   const std::string quoted = "'" + std::string(value.substr(0, maxQuotedBytes)) + "'";
+  if (filter == "maxage")
+    return parseInteger(value) > 0 ? "" : "ERR maxage should be greater than 0";
   if (filter == "id") {
     return parseInteger(value).value_or(0) > 0 ? "" : "ERR client-id should be greater than 0";
   }
@@ -299,7 +304,8 @@ std::string describeClient(RespSession& session) {
          " tot-mem=" + to_string(connection.bufferBytes) +
          " events=" + (connection.unsentBytes != 0 ? "rw" : "r") +
          " cmd=" + std::string(client.lastCommand) + " user=" + std::string(session.userName()) +
-         " redir=-1 resp=" + (client.protocol == Protocol::Resp3 ? "3" : "2") +
+         " redir=" + to_string(session.server().tracker.redirectOf(client.id)) +
+         " resp=" + (client.protocol == Protocol::Resp3 ? "3" : "2") +
          " lib-name=" + client.library + " lib-ver=" + client.libraryVersion + "\n";
 }
 

@@ -75,19 +75,6 @@ Parsed<std::uint64_t> parseCardinalityLimit(Args options) {
   return static_cast<std::uint64_t>(limit);
 }
 
-void removeNames(const WriteCall& call, ValueType type) {
-  if (call.findElements(call.args[1], type) == nullptr) return;
-  std::uint64_t removed = 0;
-  call.keys().edit(call.args[1], type, [&](Elements& elements) {
-    for (const std::string_view name : call.args.subspan(2))
-      removed += elements.remove(hashed::keyOf(name)) ? 1U : 0U;
-    return removed > 0;
-  });
-  replyWithCount(call.reply, removed);
-  const EventClass kind = type == ValueType::Hash ? EventClass::Hash : EventClass::Set;
-  if (removed > 0) notifyRemoval(call, kind, call.args[0], call.args[1]);
-}
-
 bool checkDestination(const WriteCall& call, ValueType type) {
   const Elements* target = call.findElements(call.args[2], type);
   if (target == nullptr) return false;

@@ -49,9 +49,6 @@ Parsed<MultiPop> parseMultiPop(Args words, std::string_view firstSide, std::stri
 // The words of SINTERCARD and ZINTERCARD after the keys. Returns the LIMIT, which is 0 for none.
 Parsed<std::uint64_t> parseCardinalityLimit(Args options);
 
-// Runs HDEL or SREM.
-void removeNames(const WriteCall& call, ValueType type);
-
 // A command that takes elements writes its reply first. If that is truncated, nobody would get
 // them. So it changes nothing and calls this function, and the client's error says so.
 inline void noteUnchanged(const WriteCall& call) { call.request.wasUnchanged = true; }

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "redis/commands/groups.h"
+#include "redis/commands/sort.h"
+#include "redis/commands/streams_read.h"
 #include "redis/eviction.h"
 
 namespace raft::redis {
@@ -117,6 +119,7 @@ std::span<const CommandGroup> commandGroups() {
                                     CommandGroup{"list", listCommands()},
                                     CommandGroup{"list", listPopCommands()},
                                     CommandGroup{"hash", hashCommands()},
+                                    CommandGroup{"hash", hashExpiryCommands()},
                                     CommandGroup{"set", setCommands()},
                                     CommandGroup{"set", setAlgebraCommands()},
                                     CommandGroup{"sorted-set", sortedSetCommands()},
@@ -134,11 +137,13 @@ std::span<const CommandGroup> commandGroups() {
                                     CommandGroup{"generic", databaseCommands()},
                                     CommandGroup{"generic", objectCommands()},
                                     CommandGroup{"generic", expiryCommands()},
+                                    CommandGroup{"generic", sortCommands()},
                                     CommandGroup{"pubsub", pubSubCommands()},
                                     CommandGroup{"transactions", transactionCommands()},
                                     CommandGroup{scriptingGroup, scriptCommands()},
                                     CommandGroup{"connection", connectionCommands()},
                                     CommandGroup{"connection", clientCommands()},
+                                    CommandGroup{"connection", trackingCommands()},
                                     CommandGroup{"sentinel", sentinelCommands()},
                                     CommandGroup{"cluster", clusterCommands()},
                                     CommandGroup{"server", slowlogCommands()},
@@ -269,7 +274,7 @@ void refuseAtMemoryLimit(const WriteCall& call) {
 
 void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw) {
   const auto* write = std::get_if<CommandSpec::WriteHandler>(&command.handler);
-  if (write == nullptr) {
+  if (write == nullptr || isSortWithoutStore(command, call.args)) {
     return execute(command, call.asRead());
   }
   if (command.has(CommandSpec::DenyOom) &&
@@ -290,6 +295,7 @@ void execute(const CommandSpec& command, const ReadCall& call) {
   if (const auto* stateless = std::get_if<CommandSpec::StatelessHandler>(&command.handler)) {
     return (*stateless)({call.args, call.reply, call.request.version, call.request.database});
   }
+  if (command.operands == Operands::Sort) return sortAsRead(call);
   if (command.has(CommandSpec::Pop)) return popAsRead(command, call);
   call.reply.error("ERR '" + std::string(command.name) + "' cannot run here");
 }
@@ -301,6 +307,28 @@ bool isEmptyPop(const CommandSpec& command, Args args, const Keyspace& keys) {
   return count > 0 && count <= std::ssize(args) - 2 &&
          std::ranges::none_of(args.subspan(2, static_cast<std::size_t>(count)),
                               [&](std::string_view key) { return keys.find(key) != nullptr; });
+}
+
+std::optional<std::vector<std::string_view>> keysAmong(Args words, const CommandSpec& command) {
+  if (command.operands == Operands::StreamRead) {
+    const Args keys = streams::keysOfRead(words);
+    if (keys.empty()) return std::nullopt;
+    return std::vector(keys.begin(), keys.end());
+  }
+  std::vector<std::string_view> keys;
+  const KeyRange& range = command.keys;
+  const std::int64_t last = range.last < 0 ? std::ssize(words) + range.last : range.last;
+  for (std::int64_t index = range.first; index > 0 && index <= last; index += range.step) {
+    keys.push_back(words[index]);
+  }
+  if (command.operands == Operands::Sort)
+    std::ranges::copy(destinationOfSort(words), std::back_inserter(keys));
+  if (range.countAt == 0) return keys;
+  const Args rest = words.subspan(range.countAt + 1);
+  const std::int64_t count = parseInteger(words[range.countAt]).value_or(-1);
+  if (count < 0 || count > std::ssize(rest)) return std::nullopt;
+  keys.insert(keys.end(), rest.begin(), rest.begin() + count);
+  return keys;
 }
 
 }  // namespace raft::redis

@@ -119,7 +119,8 @@ struct ReadCall {
   const Item* find(std::string_view key) const {
     const Item* item = keys().find(key);
     ++(item != nullptr ? request.lookups.hits : request.lookups.misses);
-    if (item != nullptr) request.validUntil = std::min(request.validUntil, item->deadline());
+    if (item != nullptr)
+      request.validUntil = std::min(request.validUntil, item->nextDeadlineFrom(keys().now()));
     return item;
   }
   // As find(). If it returns nothing, the key has another type, and it has replied with an error.
@@ -246,6 +247,9 @@ using ResolvedCommand = std::expected<const CommandSpec*, Rejection>;
 // Finds the command or subcommand that these words call, and checks its arity. The result has a
 // handler. Requires that `args` is not empty.
 ResolvedCommand resolve(Args args, MachineVersion version);
+
+// Returns nothing if the words do not say where the keys are.
+std::optional<std::vector<std::string_view>> keysAmong(Args words, const CommandSpec& command);
 
 // The kind of the command that these words call in the latest version. Invalid ones are Plain.
 CommandKind kindOf(Args args);

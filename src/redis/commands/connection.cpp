@@ -39,6 +39,7 @@ void quit(RespSession& session, Args, Reply& reply) {
 void reset(RespSession& session, Args, Reply& reply) {
   endTransaction(session);
   session.subscriber.unsubscribeAll();
+  session.server().tracker.disable(session.client.id);
   setClientName(session, {});
   session.client.database = 0;
   session.client.protocol = Protocol::Resp2;
@@ -150,7 +151,7 @@ void hello(RespSession& session, Args args, Reply& reply) {
   const bool isSentinel = session.subscriber.isAtSentinelPort;
   fields.map(isSentinel ? 6 : 7);
   for (const std::string_view word :
-       {{"server"}, {"redis"}, {"version"}, redisVersion, {"proto"}}) {
+       {{"server"}, {"redis"}, {"version"}, session.server().reportedRedisVersion(), {"proto"}}) {
     fields.bulk(word);
   }
   fields.integer(*version);

@@ -10,44 +10,6 @@
 namespace raft::redis {
 namespace {
 
-// The options of EXPIRE.
-struct ExpireOptions {
-  bool nx = false;  // only if the key has no deadline
-  bool xx = false;  // only if it has one
-  bool gt = false;  // only if the new one is later
-  bool lt = false;  // only if the new one is earlier
-
-  bool allows(Millis current, Millis wanted) const {
-    return (!nx || current == never) && (!xx || current != never) && (!gt || wanted > current) &&
-           (!lt || wanted < current);
-  }
-};
-
-std::expected<ExpireOptions, std::string> parseExpireOptions(Args words) {
-  ExpireOptions options;
-  for (const std::string_view word : words) {
-    if (equalsIgnoreCase(word, "nx")) {
-      options.nx = true;
-    } else if (equalsIgnoreCase(word, "xx")) {
-      options.xx = true;
-    } else if (equalsIgnoreCase(word, "gt")) {
-      options.gt = true;
-    } else if (equalsIgnoreCase(word, "lt")) {
-      options.lt = true;
-    } else {
-      return std::unexpected("ERR Unsupported option " +
-                             std::string(word.substr(0, maxQuotedBytes)));
-    }
-  }
-  if (options.nx && (options.xx || options.gt || options.lt)) {
-    return std::unexpected("ERR NX and XX, GT or LT options at the same time are not compatible");
-  }
-  if (options.gt && options.lt) {
-    return std::unexpected("ERR GT and LT options at the same time are not compatible");
-  }
-  return options;
-}
-
 void expireGeneric(const WriteCall& call, TimeFormat format) {
   const auto options = parseExpireOptions(call.args.subspan(3));
   if (!options) return call.reply.error(options.error());
@@ -184,5 +146,30 @@ void persistKey(const WriteCall& call) {
 }
 
 std::span<const CommandSpec> expiryCommands() { return expiryRows; }
+
+std::expected<ExpireOptions, std::string> parseExpireOptions(Args words) {
+  ExpireOptions options;
+  for (const std::string_view word : words) {
+    if (equalsIgnoreCase(word, "nx")) {
+      options.nx = true;
+    } else if (equalsIgnoreCase(word, "xx")) {
+      options.xx = true;
+    } else if (equalsIgnoreCase(word, "gt")) {
+      options.gt = true;
+    } else if (equalsIgnoreCase(word, "lt")) {
+      options.lt = true;
+    } else {
+      return std::unexpected("ERR Unsupported option " +
+                             std::string(word.substr(0, maxQuotedBytes)));
+    }
+  }
+  if (options.nx && (options.xx || options.gt || options.lt)) {
+    return std::unexpected("ERR NX and XX, GT or LT options at the same time are not compatible");
+  }
+  if (options.gt && options.lt) {
+    return std::unexpected("ERR GT and LT options at the same time are not compatible");
+  }
+  return options;
+}
 
 }  // namespace raft::redis

@@ -20,6 +20,20 @@ constexpr TimeFormat inMillis = {1, false};
 constexpr TimeFormat atSeconds = {1000, true};
 constexpr TimeFormat atMillis = {1, true};
 
+// The options of EXPIRE and HEXPIRE.
+struct ExpireOptions {
+  bool nx = false;  // only if the key has no deadline
+  bool xx = false;  // only if it has one
+  bool gt = false;  // only if the new one is later
+  bool lt = false;  // only if the new one is earlier
+
+  bool allows(Millis current, Millis wanted) const {
+    return (!nx || current == never) && (!xx || current != never) && (!gt || wanted > current) &&
+           (!lt || wanted < current);
+  }
+};
+std::expected<ExpireOptions, std::string> parseExpireOptions(Args words);
+
 // Returns the deadline, which is before `never`. Returns the error reply instead if the word is not
 // an integer, is below `minimum`, or overflows.
 std::expected<Millis, std::string> parseDeadline(const WriteCall& call, std::string_view word,

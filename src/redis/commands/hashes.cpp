@@ -1,4 +1,6 @@
 // The commands for hashes.
+#include "redis/commands/hashes.h"
+
 #include <array>
 #include <string>
 
@@ -10,30 +12,75 @@
 
 namespace raft::redis {
 namespace hashes {
-namespace {
 
-std::optional<std::string_view> valueOf(const Elements& hash, std::string_view field) {
-  return hash.find(hashed::keyOf(field));
+std::optional<fields::Live> findFields(const ReadCall& call) {
+  const Item* item = call.find(call.args[1]);
+  if (item == nullptr || item->type() == ValueType::Hash)
+    return fields::Live(item, call.keys().now());
+  call.reply.error(wrongType);
+  return std::nullopt;
 }
 
-void writeValue(Reply& reply, std::string_view value) { reply.bulk(value); }
-
-void replyWithField(Reply& reply, const Elements& hash, std::string_view field) {
-  const std::optional<std::string_view> value = valueOf(hash, field);
-  value ? reply.bulk(*value) : reply.null();
+std::optional<Elements> withoutExpired(const ReadCall& call, const fields::Live& hash) {
+  const std::uint64_t expired = hash.expired();
+  if (!call.request.spend(workPerLookup * expired, call.reply)) return std::nullopt;
+  Elements copy = hash.elements();
+  fields::removeEarliest(copy, expired);
+  return copy;
 }
 
-// Requires that the key has no other type. Returns how many of the fields are new.
-std::uint64_t setFields(const WriteCall& call, Args pairs, std::string_view event = "hset") {
+void replyWithFields(Reply& reply, const fields::Live& hash, Args names) {
+  reply.array(names.size());
+  for (const std::string_view name : names) {
+    const std::optional<std::string_view> value = hash.find(name);
+    value ? reply.bulk(*value) : reply.null();
+  }
+}
+
+std::uint64_t putFields(const WriteCall& call, const fields::Live& hash, Args pairs,
+                        OldDeadline old) {
   std::uint64_t added = 0;
-  call.keys().edit(call.args[1], ValueType::Hash, [&](Elements& hash) {
+  const Millis now = call.keys().now();
+  call.keys().edit(call.args[1], ValueType::Hash, [&](Elements& elements) {
     for (std::size_t i = 0; i < pairs.size(); i += 2) {
-      added += hash.put(hashed::keyOf(pairs[i]), pairs[i + 1]) ? 1U : 0U;
+      const Millis deadline = hash.haveDeadlines() ? fields::deadlineOf(elements, pairs[i]) : never;
+      if (deadline < (old == OldDeadline::Kept ? now : never))
+        fields::setDeadline(elements, pairs[i], never);
+      added += elements.put(hashed::keyOf(pairs[i]), pairs[i + 1]) || deadline < now ? 1U : 0U;
     }
     return true;
   });
-  notify(call, EventClass::Hash, event, call.args[1]);
   return added;
+}
+
+std::uint64_t removeFields(const WriteCall& call, const fields::Live& hash, Args names) {
+  std::uint64_t removed = 0;
+  const Millis now = call.keys().now();
+  call.keys().edit(call.args[1], ValueType::Hash, [&](Elements& elements) {
+    for (const std::string_view name : names) {
+      if (hash.haveDeadlines() && fields::deadlineOf(elements, name) < now) continue;
+      if (hash.haveDeadlines()) fields::setDeadline(elements, name, never);
+      removed += elements.remove(hashed::keyOf(name)) ? 1U : 0U;
+    }
+    return removed > 0;
+  });
+  if (removed > 0) notifyRemoval(call, EventClass::Hash, "hdel", call.args[1]);
+  return removed;
+}
+
+namespace {
+
+void writeValue(Reply& reply, std::string_view value) { reply.bulk(value); }
+
+std::uint64_t setFields(const WriteCall& call, const fields::Live& hash) {
+  const std::uint64_t added = putFields(call, hash, call.args.subspan(2), OldDeadline::Dropped);
+  notify(call, EventClass::Hash, "hset", call.args[1]);
+  return added;
+}
+
+void setCounter(const WriteCall& call, const fields::Live& hash, std::string_view value) {
+  putFields(call, hash, std::array{call.args[2], value}, OldDeadline::Kept);
+  notify(call, EventClass::Hash, call.args[0], call.args[1]);
 }
 
 // If it returns nothing, it has replied with an error.
@@ -42,8 +89,9 @@ std::optional<std::uint64_t> setPairs(const WriteCall& call) {
     call.reply.error(wrongArityText(lowerCase(call.args[0])));
     return std::nullopt;
   }
-  if (call.findElements(call.args[1], ValueType::Hash) == nullptr) return std::nullopt;
-  return setFields(call, call.args.subspan(2));
+  const auto hash = findFields(call.asRead());
+  if (!hash) return std::nullopt;
+  return setFields(call, *hash);
 }
 
 void hset(const WriteCall& call) {
@@ -55,47 +103,46 @@ void hmset(const WriteCall& call) {
 }
 
 void hsetnx(const WriteCall& call) {
-  const Elements* hash = call.findElements(call.args[1], ValueType::Hash);
-  if (hash == nullptr) return;
-  replyWithCount(call.reply,
-                 valueOf(*hash, call.args[2]) ? 0 : setFields(call, call.args.subspan(2)));
+  if (const auto hash = findFields(call.asRead()))
+    replyWithCount(call.reply, hash->find(call.args[2]) ? 0 : setFields(call, *hash));
 }
 
 void hget(const ReadCall& call) {
-  const Elements* hash = call.findElements(call.args[1], ValueType::Hash);
-  if (hash != nullptr) replyWithField(call.reply, *hash, call.args[2]);
+  const auto hash = findFields(call);
+  if (!hash) return;
+  const std::optional<std::string_view> value = hash->find(call.args[2]);
+  value ? call.reply.bulk(*value) : call.reply.null();
 }
 
 void hmget(const ReadCall& call) {
-  const Elements* hash = call.findElements(call.args[1], ValueType::Hash);
-  if (hash == nullptr) return;
-  call.reply.array(call.args.size() - 2);
-  for (const std::string_view field : call.args.subspan(2))
-    replyWithField(call.reply, *hash, field);
+  if (const auto hash = findFields(call)) replyWithFields(call.reply, *hash, call.args.subspan(2));
 }
 
 void hlen(const ReadCall& call) {
-  const Elements* hash = call.findElements(call.args[1], ValueType::Hash);
-  if (hash != nullptr) replyWithCount(call.reply, hash->size());
+  if (const auto hash = findFields(call)) replyWithCount(call.reply, hash->size());
 }
 
 void hexists(const ReadCall& call) {
-  const Elements* hash = call.findElements(call.args[1], ValueType::Hash);
-  if (hash != nullptr) call.reply.integer(valueOf(*hash, call.args[2]) ? 1 : 0);
+  if (const auto hash = findFields(call)) call.reply.integer(hash->find(call.args[2]) ? 1 : 0);
 }
 
 void hstrlen(const ReadCall& call) {
-  const Elements* hash = call.findElements(call.args[1], ValueType::Hash);
-  if (hash != nullptr) replyWithCount(call.reply, valueOf(*hash, call.args[2]).value_or("").size());
+  if (const auto hash = findFields(call))
+    replyWithCount(call.reply, hash->find(call.args[2]).value_or("").size());
 }
 
-void hdel(const WriteCall& call) { removeNames(call, ValueType::Hash); }
+void hdel(const WriteCall& call) {
+  if (const auto hash = findFields(call.asRead()))
+    replyWithCount(call.reply, removeFields(call, *hash, call.args.subspan(2)));
+}
 
 void replyWithAll(const ReadCall& call, bool hasFields, bool hasValues) {
-  const Elements* hash = call.findElements(call.args[1], ValueType::Hash);
-  if (hash == nullptr || !spendOnVisits(call, hash->size())) return;
+  const auto hash = findFields(call);
+  if (!hash || !spendOnVisits(call, hash->size())) return;
+  const std::optional<Elements> live = withoutExpired(call, *hash);
+  if (!live) return;
   hasFields&& hasValues ? call.reply.map(hash->size()) : call.reply.array(hash->size());
-  hash->visit([&](Element element) {
+  live->visit(0, hash->size(), [&](Element element) {
     if (hasFields) call.reply.bulk(hashed::nameOf(element));
     if (hasValues) call.reply.bulk(element.value);
     return !call.reply.isTruncated();
@@ -109,14 +156,13 @@ void hgetall(const ReadCall& call) { replyWithAll(call, true, true); }
 void hincrby(const WriteCall& call) {
   const std::optional<std::int64_t> increment = parseInteger(call.args[3]);
   if (!increment) return call.reply.error(notAnInteger);
-  const Elements* hash = call.findElements(call.args[1], ValueType::Hash);
-  if (hash == nullptr) return;
-  const std::optional<std::int64_t> old = parseInteger(valueOf(*hash, call.args[2]).value_or("0"));
+  const auto hash = findFields(call.asRead());
+  if (!hash) return;
+  const std::optional<std::int64_t> old = parseInteger(hash->find(call.args[2]).value_or("0"));
   if (!old) return call.reply.error("ERR hash value is not an integer");
   std::int64_t sum = 0;
   if (__builtin_add_overflow(*old, *increment, &sum)) return call.reply.error(incrementOverflows);
-  const std::string text = std::to_string(sum);
-  setFields(call, std::to_array<std::string_view>({call.args[2], text}), "hincrby");
+  setCounter(call, *hash, std::to_string(sum));
   call.reply.integer(sum);
 }
 
@@ -125,15 +171,15 @@ void hincrbyfloat(const WriteCall& call) {
   const std::optional<ExtendedFloat> increment = parseFloat(call.args[3]);
   if (!increment) return call.reply.error(notAFloat);
   if (increment->isInfinite) return call.reply.error("ERR value is NaN or Infinity");
-  const Elements* hash = call.findElements(call.args[1], ValueType::Hash);
-  if (hash == nullptr) return;
-  const std::string_view oldText = valueOf(*hash, call.args[2]).value_or("0");
+  const auto hash = findFields(call.asRead());
+  if (!hash) return;
+  const std::string_view oldText = hash->find(call.args[2]).value_or("0");
   if (!call.request.spend(workOfParsingFloats(oldText, ""), call.reply)) return;
   const std::optional<ExtendedFloat> old = parseFloat(oldText);
   if (!old) return call.reply.error("ERR hash value is not a float");
   const std::optional<std::string> sum = formatSum(call, *old, *increment);
   if (!sum) return;
-  setFields(call, std::to_array<std::string_view>({call.args[2], *sum}), "hincrbyfloat");
+  setCounter(call, *hash, *sum);
   call.reply.bulk(*sum);
 }
 

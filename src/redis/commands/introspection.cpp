@@ -130,27 +130,6 @@ void commandList(RespSession& session, Args args, Reply& reply) {
   for (const CommandSpec* row : rows) reply.bulk(row->name);
 }
 
-// Returns nothing if the words do not say where the keys are.
-std::optional<std::vector<std::string_view>> keysAmong(Args words, const CommandSpec& command) {
-  if (command.operands == Operands::StreamRead) {
-    const Args keys = streams::keysOfRead(words);
-    if (keys.empty()) return std::nullopt;
-    return std::vector(keys.begin(), keys.end());
-  }
-  std::vector<std::string_view> keys;
-  const KeyRange& range = command.keys;
-  const std::int64_t last = range.last < 0 ? std::ssize(words) + range.last : range.last;
-  for (std::int64_t index = range.first; index > 0 && index <= last; index += range.step) {
-    keys.push_back(words[index]);
-  }
-  if (range.countAt == 0) return keys;
-  const Args rest = words.subspan(range.countAt + 1);
-  const std::int64_t count = parseInteger(words[range.countAt]).value_or(-1);
-  if (count < 0 || count > std::ssize(rest)) return std::nullopt;
-  keys.insert(keys.end(), rest.begin(), rest.begin() + count);
-  return keys;
-}
-
 void commandGetKeys(RespSession& session, Args args, Reply& reply) {
   const Args words = args.subspan(2);
   if (offeredRow(session.server(), words[0]) == nullptr) {

@@ -44,7 +44,7 @@ void randomkeyCommand(const ReadCall& call) {
   const Item* item = call.keys().randomItem(call.request.random, skipped);
   call.request.work += stepsPerKey * skipped;
   if (item == nullptr) return call.reply.null();
-  call.request.validUntil = std::min(call.request.validUntil, item->deadline());
+  call.request.validUntil = std::min(call.request.validUntil, item->end());
   call.reply.bulk(item->key());
 }
 
@@ -67,7 +67,7 @@ std::optional<ScanResult> searchKeys(const ReadCall& call, const ScanOptions& se
     const auto isMatch = globMatchesWithin(search.pattern, item.key(), stepBudget);
     isOverBudget = !isMatch.has_value();
     if (!isMatch.value_or(false)) return;
-    call.request.validUntil = std::min(call.request.validUntil, item.deadline());
+    call.request.validUntil = std::min(call.request.validUntil, item.end());
     found.keys.push_back(item.key());
   });
   call.request.work += stepsPerKey * std::min(search.count, call.keys().expiredCount()) +

@@ -4,6 +4,7 @@
 
 #include "redis/commands/collections.h"
 #include "redis/commands/groups.h"
+#include "redis/keyspace/hash_fields.h"
 #include "redis/keyspace/hashed.h"
 
 namespace raft::redis {
@@ -36,7 +37,8 @@ std::string_view encodingOf(const Item& item) {
   switch (item.type()) {
     case ValueType::List: return elements.bytes() <= 8192 ? "listpack" : "quicklist";
     case ValueType::Hash:
-      return fitsListpack(elements, elements.size(), 512) ? "listpack" : "hashtable";
+      if (!fitsListpack(elements, fields::count(elements), 512)) return "hashtable";
+      return item.hasFieldDeadlines() ? "listpackex" : "listpack";
     case ValueType::Set: return encodingOfSet(elements);
     case ValueType::SortedSet:
       return fitsListpack(elements, elements.size() / 2, 128) ? "listpack" : "skiplist";

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "redis/commands/hashes.h"
 #include "redis/keyspace/hashed.h"
 
 namespace raft::redis {
@@ -61,6 +62,16 @@ void replyWithSample(const ReadCall& call, const Elements& elements, const Sampl
   }
 }
 
+// If it returns nothing, it has replied with an error.
+std::optional<Elements> findMembers(const ReadCall& call, ValueType type) {
+  if (type == ValueType::Hash) {
+    const std::optional<fields::Live> hash = hashes::findFields(call);
+    return hash ? hashes::withoutExpired(call, *hash) : std::nullopt;
+  }
+  const Elements* elements = call.findElements(call.args[1], type);
+  return elements != nullptr ? std::optional(*elements) : std::nullopt;
+}
+
 }  // namespace
 
 // Robert Floyd's algorithm.
@@ -76,8 +87,8 @@ void replyWithRandomMembers(const ReadCall& call, const RandomMembers& kind) {
   const bool hasCount = call.args.size() > 2;
   const auto sample = hasCount ? parseSample(call.args.subspan(2), kind.valuesOption) : Sample();
   if (!sample) return call.reply.error(sample.error());
-  const Elements* elements = call.findElements(call.args[1], kind.type);
-  if (elements == nullptr) return;
+  const std::optional<Elements> elements = findMembers(call, kind.type);
+  if (!elements) return;
   if (hasCount) return replyWithSample(call, *elements, *sample, kind);
   if (elements->empty()) return call.reply.null();
   call.reply.bulk(hashed::nameOf(elements->at(call.request.random.below(countNames(*elements)))));
@@ -86,7 +97,10 @@ void replyWithRandomMembers(const ReadCall& call, const RandomMembers& kind) {
 std::uint64_t bytesOfRandomMembers(Args args, const Keyspace& keys) {
   const auto sample = args.size() > 2 ? parseSample(args.subspan(2, 1), {}) : Sample();
   if (!sample) return 0;
-  return std::min(sample->count, maxRepeatedMembers) *
+  const Item* item = keys.find(args[1]);
+  const std::uint64_t expired =
+      item != nullptr && item->hasFieldDeadlines() ? fields::Live(item, keys.now()).expired() : 0;
+  return (expired + std::min(sample->count, maxRepeatedMembers)) *
          (workPerLookup + bytesOfElements(keys, args[1], 1));
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "redis/commands/glob.h"
+#include "redis/keyspace/hash_fields.h"
 #include "redis/keyspace/hashed.h"
 #include "redis/keyspace/sorted_set.h"
 
@@ -81,11 +82,16 @@ void sortAsRedis(std::vector<Element>& found, ValueType type) {
 
 }  // namespace
 
-Parsed<ScanOptions> parseScanOptions(Args words, bool takesType) {
+Parsed<ScanOptions> parseScanOptions(Args words, bool takesType, bool takesNoValues) {
   const std::optional<std::uint64_t> cursor = parseScanCursor(words[0]);
   if (!cursor) return std::unexpected("ERR invalid cursor");
   ScanOptions search = {.cursor = *cursor};
-  for (Args rest = words.subspan(1); !rest.empty(); rest = rest.subspan(2)) {
+  for (Args rest = words.subspan(1); !rest.empty();) {
+    if (takesNoValues && equalsIgnoreCase(rest[0], "novalues")) {
+      search.hasValues = false;
+      rest = rest.subspan(1);
+      continue;
+    }
     if (rest.size() < 2) return std::unexpected(syntaxError);
     if (equalsIgnoreCase(rest[0], "match")) {
       search.pattern = rest[1];
@@ -98,6 +104,7 @@ Parsed<ScanOptions> parseScanOptions(Args words, bool takesType) {
     } else {
       return std::unexpected(syntaxError);
     }
+    rest = rest.subspan(2);
   }
   return search;
 }
@@ -108,12 +115,21 @@ void scanElements(const ReadCall& call, ValueType type,
   if (!onlyCursor) return call.reply.error(onlyCursor.error());
   const Elements* elements = call.findElements(call.args[1], type);
   if (elements == nullptr) return;
+  const bool isHashOf74 = type == ValueType::Hash && followsRedis74(call.request.version);
   const auto options =
-      elements->empty() ? onlyCursor : parseScanOptions(call.args.subspan(2), false);
+      elements->empty() ? onlyCursor : parseScanOptions(call.args.subspan(2), false, isHashOf74);
   if (!options) return call.reply.error(options.error());
   const ScanStep step = nextScanStep(*elements, *options);
   auto found = matchingElements(call, *elements, step.range, options->pattern);
   if (!found) return;
+  if (!options->hasValues) writeValue = nullptr;
+  if (const Millis now = call.keys().now();
+      isHashOf74 && fields::countExpired(*elements, now) != 0) {
+    call.request.work += workPerLookup * found->size();
+    std::erase_if(*found, [&](Element it) {
+      return fields::deadlineOf(*elements, hashed::nameOf(it)) < now;
+    });
+  }
   if (call.request.version.value >= 3 && found->size() <= maxScannedAtOnce)
     sortAsRedis(*found, type);
   call.reply.array(2);
@@ -126,7 +142,7 @@ void scanElements(const ReadCall& call, ValueType type,
 }
 
 std::uint64_t bytesOfElementScan(Args args, const Keyspace& keys) {
-  const auto options = parseScanOptions(args.subspan(2), false);
+  const auto options = parseScanOptions(args.subspan(2), false, true);
   return options ? bytesOfElements(keys, args[1], std::max(options->count, maxScannedAtOnce)) : 0;
 }
 

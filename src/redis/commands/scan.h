@@ -14,10 +14,11 @@ struct ScanOptions {
   std::uint64_t count = 10;
   std::string_view pattern = "*";
   std::optional<std::string_view> type = {};
+  bool hasValues = true;
 };
 
-// Reads the words from the cursor on. Only SCAN takes a type.
-Parsed<ScanOptions> parseScanOptions(Args words, bool takesType);
+// Reads the words from the cursor on. Only SCAN takes a type, and only HSCAN takes NOVALUES.
+Parsed<ScanOptions> parseScanOptions(Args words, bool takesType, bool takesNoValues = false);
 
 constexpr std::string_view patternTooCostly =
     "ERR the pattern needs too many steps for these keys: use a simpler one, or SCAN with a "

@@ -35,7 +35,17 @@ void sadd(const WriteCall& call) {
   replyWithCount(call.reply, addMembers(call, call.args[1], call.args.subspan(2)));
 }
 
-void srem(const WriteCall& call) { removeNames(call, ValueType::Set); }
+void srem(const WriteCall& call) {
+  if (call.findElements(call.args[1], ValueType::Set) == nullptr) return;
+  std::uint64_t removed = 0;
+  call.keys().edit(call.args[1], ValueType::Set, [&](Elements& elements) {
+    for (const std::string_view name : call.args.subspan(2))
+      removed += elements.remove(hashed::keyOf(name)) ? 1U : 0U;
+    return removed > 0;
+  });
+  replyWithCount(call.reply, removed);
+  if (removed > 0) notifyRemoval(call, EventClass::Set, call.args[0], call.args[1]);
+}
 
 void smove(const WriteCall& call) {
   const Elements* source = call.findElements(call.args[1], ValueType::Set);

@@ -23,7 +23,14 @@ struct Source {
   Positions entries() const { return entriesIn(*stream, idsAfter(after)); }
 };
 
-Parsed<Id> parseReadId(std::string_view word, bool isGroup, const Elements& stream) {
+Parsed<Id> parseReadId(std::string_view word, bool isGroup, const Elements& stream,
+                       MachineVersion version) {
+  if (word == "+" && followsRedis74(version)) {
+    if (!isGroup) return idBeforeLastEntry(stream);
+    return std::unexpected(
+        "ERR The + ID is meaningless in the context of XREADGROUP: give an ID, or > for new "
+        "entries");
+  }
   if (word == "$") {
     if (!isGroup) return metadataOf(stream).lastId;
     return std::unexpected(
@@ -43,7 +50,8 @@ Parsed<Id> parseReadId(std::string_view word, bool isGroup, const Elements& stre
 
 // Returns a source for each key, or the error reply.
 std::expected<std::vector<Source>, std::string> findSources(const ReadWords& words,
-                                                            const Keyspace& keys) {
+                                                            const Keyspace& keys,
+                                                            MachineVersion version) {
   std::vector<Source> sources;
   for (std::size_t i = 0; i < words.keys.size(); ++i) {
     Source source = {.key = words.keys[i], .stream = &streamOrNone(keys, words.keys[i])};
@@ -58,7 +66,7 @@ std::expected<std::vector<Source>, std::string> findSources(const ReadWords& wor
       }
       source.group = *group;
     }
-    const Parsed<Id> id = parseReadId(words.ids[i], words.isGroup, *source.stream);
+    const Parsed<Id> id = parseReadId(words.ids[i], words.isGroup, *source.stream, version);
     if (!id) return std::unexpected(std::string(id.error()));
     source.isHistory = words.isGroup && *id != maxId;
     source.after = words.isGroup && !source.isHistory ? source.group.lastDeliveredId : *id;
@@ -82,7 +90,7 @@ void xread(const ReadCall& call) {
   const Parsed<ReadWords> words = parseRead(call.args);
   if (!words) return call.reply.error(words.error());
   for (const std::string_view key : words->keys) call.find(key);  // notes when each expires
-  auto sources = findSources(*words, call.keys());
+  auto sources = findSources(*words, call.keys(), call.request.version);
   if (!sources) return call.reply.error(sources.error());
   std::erase_if(*sources, [](const Source& source) { return source.entries().size() == 0; });
   std::uint64_t visits = 0;
@@ -99,7 +107,8 @@ std::uint64_t bytesOfRead(Args args, const Keyspace& keys) {
   const Parsed<ReadWords> words = parseRead(args);
   if (!words) return 0;
   std::uint64_t bytes = 0;
-  for (const Source& source : findSources(*words, keys).value_or(std::vector<Source>())) {
+  for (const Source& source :
+       findSources(*words, keys, latestVersion).value_or(std::vector<Source>())) {
     bytes += bytesOfElements(keys, source.key, source.entries().first(words->count).size());
   }
   return bytes;
@@ -202,7 +211,7 @@ void xreadgroup(const WriteCall& call) {
   if (!words) return call.reply.error(words.error());
   const std::uint64_t workPerKey = workPerLookup + words->group.size() + words->consumer.size();
   if (!call.request.spend(workPerKey * words->keys.size(), call.reply)) return;
-  const auto sources = findSources(*words, call.keys());
+  const auto sources = findSources(*words, call.keys(), call.request.version);
   if (!sources) return call.reply.error(sources.error());
   const DeliveryPlan plan = planDelivery(*words, *sources);
   if (!checkRoomForDelivery(call, words->consumer, plan.newConsumers, plan.newPending)) return;

@@ -60,6 +60,7 @@ enum class Operands : std::uint8_t {
   AllDatabases,
   Move,
   Copy,
+  Sort,  // writes only with STORE, to the key after it
 };
 
 namespace trait {
@@ -100,6 +101,7 @@ enum class CommandKind : std::uint8_t {
   SetUser,
   SetConfig,
   KillClients,
+  Tracking,  // decides which reads are tracked
   // These may take the last room of full disks.
   Flush,
   Delete,

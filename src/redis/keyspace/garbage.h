@@ -18,6 +18,7 @@ class Garbage {
     if (items.size() != 0) trees_.push_back(std::move(items));
     if (index.size() != 0) indexes_.push_back(std::move(index));
   }
+  void addIndex(ItemTree index) { add({}, std::move(index)); }
   // Call it just before the item is destroyed. Returns whether it has taken the value.
   bool add(const Item& item) {
     if (item.type() == ValueType::String || !item.elements().isLarge()) return false;

@@ -11,6 +11,7 @@
 
 #include "raft/assert.h"
 #include "raft/random.h"
+#include "redis/keyspace/hash_fields.h"
 #include "redis/limits.h"
 
 namespace raft::redis {
@@ -38,9 +39,21 @@ ItemPointer Item::make(std::string_view key, std::string_view value) {
 
 ItemPointer Item::make(std::string_view key, ValueType type, Elements elements) {
   ItemPointer item = allocate(key, {}, paddingAfterKey(key.size()) + sizeof(Elements));
-  item->type_ = std::to_underlying(type);
+  item->type_ = std::to_underlying(type) & 0x7FU;
   std::construct_at(item->elementsPlace(), std::move(elements));
+  noteFieldDeadlines(item);
   return item;
+}
+
+void Item::noteFieldDeadlines(ItemPointer& item) {
+  item->hasFieldDeadlines_ =
+      item->type() == ValueType::Hash && fields::haveDeadlines(item->elements()) ? 1 : 0;
+}
+
+Millis Item::endWithFields() const { return std::min(deadline_, fields::end(elements())); }
+
+Millis Item::nextWithFields(Millis time) const {
+  return std::min(deadline_, fields::firstDeadlineFrom(elements(), time));
 }
 
 Elements& Item::editElements(ItemPointer& item) {

@@ -41,6 +41,8 @@ class Item {
   static void truncate(ItemPointer& item, std::uint64_t size);
   // Requires another type.
   static Elements& editElements(ItemPointer& item);
+  // Call it after an edit that may have changed hasFieldDeadlines(), which takes a search.
+  static void noteFieldDeadlines(ItemPointer& item);
 
   static constexpr std::uint64_t maxRevision = (std::uint64_t{1} << 56) - 1;
 
@@ -57,6 +59,13 @@ class Item {
   std::uint64_t bytes() const;
   // The expiry time, or `never`. The key exists up to this time, inclusive.
   Millis deadline() const { return deadline_; }
+  bool hasFieldDeadlines() const { return hasFieldDeadlines_ != 0; }
+  // The deadline, or that of the last field if all of them expire earlier.
+  Millis end() const { return hasFieldDeadlines() ? endWithFields() : deadline_; }
+  // The first deadline from this time on, of the key or of a field.
+  Millis nextDeadlineFrom(Millis time) const {
+    return hasFieldDeadlines() ? nextWithFields(time) : deadline_;
+  }
   // The keyspace's revision at the item's last write.
   std::uint64_t revision() const { return revision_; }
   // A hash of the value, the deadline and the revision.
@@ -74,6 +83,8 @@ class Item {
   static void makeUnique(ItemPointer& item, std::uint64_t valueSize);
   static std::uint64_t hashOfBlocks(std::string_view value, std::uint64_t begin, std::uint64_t end);
   Elements* elementsPlace();
+  Millis endWithFields() const;
+  Millis nextWithFields(Millis time) const;
 
   // The key follows the object, and then the string or the Elements.
   const char* text() const { return reinterpret_cast<const char*>(this + 1); }
@@ -85,7 +96,8 @@ class Item {
   std::uint32_t capacity_ = 0;  // for the value
   Millis deadline_ = never;
   std::uint64_t revision_ : 56 = 0;
-  std::uint64_t type_ : 8 = 0;
+  std::uint64_t type_ : 7 = 0;
+  std::uint64_t hasFieldDeadlines_ : 1 = 0;
   std::uint64_t valueHash_ = 0;  // only for a string
 };
 

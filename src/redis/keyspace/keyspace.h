@@ -15,6 +15,7 @@
 
 #include "machine/state_machine.h"
 #include "raft/random.h"
+#include "redis/keyspace/changes.h"
 #include "redis/keyspace/garbage.h"
 #include "redis/keyspace/item.h"
 #include "redis/keyspace/keyspace_events.h"
@@ -66,11 +67,12 @@ class Keyspace {
   void setTimeBack(Millis from, Millis to, bool keepsAges = true);
   // Frees all keys that have expired, however many they are.
   void freeExpired();
-  // Frees the key with the earliest deadline. Requires that it has expired.
-  void expireFirst();
+  // Frees an expired key, or else some expired fields of a hash, and returns how many. Requires
+  // that nextDeadline() is before now().
+  std::uint64_t expireFirst();
   Millis now() const { return state_.now; }
   std::uint64_t salt() const { return state_.salt; }
-  // The earliest deadline of a key that is not freed yet, or `never`.
+  // The earliest deadline of a key or a field that is not freed yet, or `never`.
   Millis nextDeadline() const;
   // The earliest deadline among the keys that have not expired.
   Millis nextLiveDeadline() const;
@@ -88,7 +90,7 @@ class Keyspace {
 
   // For sampling: all items, or those with a deadline in its order. Expired ones are among them.
   const ItemTree& items(bool withDeadline) const {
-    return withDeadline ? byDeadline_ : state_.items;
+    return withDeadline ? deadlines_.ofKeys : state_.items;
   }
 
   // Keys and values have at most maxItemBytes. `value` may point into an item.
@@ -104,12 +106,19 @@ class Keyspace {
     Edit edit = beginEdit(key, type);
     endEdit(edit, change(Item::editElements(edit.item)));
   }
+  // As edit(), for a change of a hash that may give its first field a deadline.
+  void editFields(std::string_view key, const auto& change) {
+    Edit edit = beginEdit(key, ValueType::Hash);
+    const bool hasChanged = change(Item::editElements(edit.item));
+    Item::noteFieldDeadlines(edit.item);
+    endEdit(edit, hasChanged);
+  }
   // Requires that find() finds a string. Zeros fill a gap before `offset`.
   void write(std::string_view key, std::uint64_t offset, std::string_view bytes);
   // Requires that find() finds the key.
   void setDeadline(std::string_view key, Millis deadline);
   // Returns whether the key existed.
-  bool erase(std::string_view key);
+  bool erase(std::string_view key, Change::Cause cause = Change::Cause::Command);
   // Deletes all keys, without events. Later changes free their memory incrementally.
   void clear();
   // Exchanges all keys of two databases. For WATCH, each key of both has changed then.
@@ -135,7 +144,11 @@ class Keyspace {
 
   // The number of keys that have not expired, and of those among them that have a deadline.
   std::uint64_t size() const { return state_.items.size() - expiredCount(); }
-  std::uint64_t expiringCount() const { return byDeadline_.size() - expiredCount(); }
+  std::uint64_t expiringCount() const {
+    return deadlines_.ofKeys.size() - countExpiredIn(deadlines_.ofKeys);
+  }
+  // The hashes with a deadline of a field, until that is freed.
+  std::uint64_t countWithFieldDeadlines() const { return deadlines_.ofFirstFields.size(); }
   // The number of keys that have expired and are not freed yet.
   std::uint64_t expiredCount() const;
   // The memory usage, by a formula that is the same on all members. Expired keys count until freed.
@@ -175,6 +188,11 @@ class Keyspace {
   void endEdit(Edit& edit, bool hasChanged);
   void freeGarbageFor(std::uint64_t newBytes);
 
+  struct Deadlines {
+    ItemTree ofKeys = {};         // the items with a deadline, by Item::end()
+    ItemTree ofLastFields = {};   // the others that have an end, by that
+    ItemTree ofFirstFields = {};  // all with deadlines of fields, by the earliest
+  };
   struct Bytes {
     std::uint64_t all = 0;
     std::uint64_t withDeadline = 0;
@@ -197,7 +215,7 @@ class Keyspace {
     std::uint64_t tombstoneDigest = 0;
     bool hadTombstones = false;
     // Before clear() or swap(): `state_` and the two members that are derived from it.
-    std::optional<std::tuple<Frozen, ItemTree, Bytes>> contents = {};
+    std::optional<std::tuple<Frozen, Deadlines, Bytes>> contents = {};
 
     std::uint64_t copiedBytes = 0;
     std::uint64_t delayedBytes = 0;  // what freeGarbageFor() has put off
@@ -210,7 +228,7 @@ class Keyspace {
   void addTombstone(std::uint64_t rank, std::uint64_t revision);
 
   ItemTree::SortKey sortKeyOf(std::string_view key) const { return {xxh3(key, state_.salt), key}; }
-  bool isLive(const Item& item) const { return item.deadline() >= now(); }
+  bool isLive(const Item& item) const { return item.end() >= now(); }
   std::uint64_t nextRevision() {
     return state_.revision = std::max(revision(), revisionFloor_) + 1;
   }
@@ -219,16 +237,25 @@ class Keyspace {
   void removeDerived(std::uint64_t rank, const Item& item);
   void put(ItemTree::SortKey sortKey, ItemPointer item, Millis deadline);
   void rewrite(std::uint64_t rank, ItemPointer& item, Millis deadline, const auto& change);
-  void moveDeadline(std::string_view key, Millis deadline);
-  void remove(ItemTree::SortKey sortKey);
+  void remove(ItemTree::SortKey sortKey, Change::Cause cause);
   void countIfExpired(const Item& old) const;
   void noteNewItem(ItemTree::SortKey sortKey, bool isAlwaysNew = false) const;
-  void noteChange(const Item& item) const;
+  void noteChange(const Item& item, Change::Cause cause = Change::Cause::Command) const;
+  void record(std::optional<std::string_view> key,
+              Change::Cause cause = Change::Cause::Command) const;
+
+  // keyspace_expiry.cpp
+  // Adds the item to `deadlines_`, or removes it if `pointer` is null.
+  void index(const Item& item, const ItemPointer& pointer);
+  std::uint64_t countExpiredIn(const ItemTree& index) const;
+  std::uint64_t expireFieldsOf(std::string_view key);
+  void moveDeadlinesBack(const std::string& key, Millis by);
+  void notifyExpired(const Item& item) const;
 
   Frozen state_ = {};
 
   // Derived from the items, so snapshots leave them out.
-  ItemTree byDeadline_ = {};  // the items that have a deadline
+  Deadlines deadlines_ = {};
   Bytes bytes_ = {};
 
   std::uint64_t revisionFloor_ = 0;

@@ -35,6 +35,7 @@
 #include <utility>
 
 #include "raft/little_endian.h"
+#include "redis/keyspace/hash_fields.h"
 #include "redis/keyspace/hashed.h"
 #include "redis/keyspace/sorted_set.h"
 #include "redis/keyspace/stream.h"
@@ -151,7 +152,7 @@ bool isWellFormed(ValueType type, const Elements& elements) {
   if (elements.empty() || (type != ValueType::List && !keysAscend(elements))) return false;
   switch (type) {
     case ValueType::List: return elements.visit([](Element one) { return one.key.empty(); });
-    case ValueType::Hash: return elements.visit(hashed::hasValidKey);
+    case ValueType::Hash: return fields::isWellFormed(elements);
     case ValueType::Set:
       return elements.visit(
           [](Element one) { return hashed::hasValidKey(one) && one.value.empty(); });
@@ -251,12 +252,14 @@ ItemPointer loadItem(SnapshotSource& source, std::uint64_t lastRevision) {
   const auto deadline = static_cast<Millis>(head.number());
   const std::uint64_t revision = head.number();
   const std::optional<Element> pair = loadPair(source);
-  if (!pair || deadline < 0 || revision == 0 || revision > lastRevision) return {};
+  if (type > ValueType::Stream || !pair || deadline < 0 || revision == 0 || revision > lastRevision)
+    return {};
   const bool isString = type == ValueType::String;
   if (!isString && !pair->value.empty()) return {};
   ItemPointer item =
       isString ? Item::make(pair->key, pair->value) : Item::make(pair->key, type, {});
   if (!isString && !loadElements(source, type, Item::editElements(item))) return {};
+  Item::noteFieldDeadlines(item);
   Item::setMetadata(item, deadline, revision);
   return item;
 }

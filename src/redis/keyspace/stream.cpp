@@ -71,4 +71,9 @@ bool deleteEntry(Elements& stream, Id id) {
   return true;
 }
 
+Id idBeforeLastEntry(const Elements& stream) {
+  const Positions all = entriesIn(stream, {});
+  return all.size() == 0 ? minId : entryOf(stream.at(all.end - 1)).id.previous().value_or(minId);
+}
+
 }  // namespace raft::redis::streams

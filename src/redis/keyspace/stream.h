@@ -52,6 +52,8 @@ std::uint64_t lengthOf(const Elements& stream);
 Positions entriesIn(const Elements& stream, IdRange ids);
 // Requires an element at the position of an entry.
 Entry entryOf(Element element);
+// Only the last entry, if any, and later ones have a higher id.
+Id idBeforeLastEntry(const Elements& stream);
 std::optional<Entry> findEntry(const Elements& stream, Id id);
 
 // Requires an id above Metadata::lastId.

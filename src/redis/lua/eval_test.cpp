@@ -74,7 +74,9 @@ TEST_F(Scripts, TheLibraryRedis) {
   EXPECT_EQ(eval("return redis.sha1hex('return 1')"), "$40 " + std::string(shaOfReturnOne));
   EXPECT_EQ(eval("redis.log(redis.LOG_WARNING, 'x') redis.set_repl(redis.REPL_NONE)"
                  "return {redis.replicate_commands(), redis.REDIS_VERSION}"),
-            "*2 :1 $5 7.2.6");
+            "*2 :1 $5 7.4.1");
+  EXPECT_EQ(eval("local t = os.clock() while os.clock() < t + 1e-4 do end return type(os.exit)"),
+            "$3 nil");
   refuses("redis.log(9, 'x')", "Invalid debug level");
   refuses("redis.set_repl(4)", "Invalid replication flags");
   refuses("redis.setresp(4)", "RESP version must be 2 or 3");
@@ -86,7 +88,7 @@ TEST_F(Scripts, TheLibraryRedis) {
     refuses("redis.call(" + words + ")", "not allowed from script");
   }
   refuses("redis.call('info')", "does not support");
-  EXPECT_EQ(eval("return {redis.acl_check_cmd('get', 'k'), redis.acl_check_cmd('sort')}"),
+  EXPECT_EQ(eval("return {redis.acl_check_cmd('get', 'k'), redis.acl_check_cmd('dump')}"),
             "*2 :1 $-1");
 }
 

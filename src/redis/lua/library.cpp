@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "redis/lua/unsupported.h"
+#include "redis/protocol/version.h"
 
 namespace raft::redis::lua {
 namespace {
@@ -259,6 +260,25 @@ void meterIterator(lua_State* state, const char* name, const LibraryFunction& sp
   lua_pop(state, 1);
 }
 
+// A real clock would differ between members. A step of work takes about a nanosecond.
+int secondsOfWork(lua_State* state) {
+  lua_pushnumber(state, static_cast<double>(Meter::of(state).spent() * workPerInstruction) / 1e9);
+  return 1;
+}
+
+void addFeaturesOfRedis74(lua_State* state) {
+  static constexpr LibraryFunction clockFunction = {"clock", secondsOfWork};
+  lua_newtable(state);
+  addMeteredFunction(state, clockFunction);
+  lua_setfield(state, -2, "os");
+  lua_getfield(state, -1, "redis");
+  lua_pushlstring(state, redisVersion74.data(), redisVersion74.size());
+  lua_setfield(state, -2, "REDIS_VERSION");
+  lua_pushinteger(state, redisVersionNumber74);
+  lua_setfield(state, -2, "REDIS_VERSION_NUM");
+  lua_pop(state, 1);
+}
+
 }  // namespace
 
 void keepMeteredFunctions(lua_State* state, std::span<const LibraryFunction> specs) {
@@ -330,6 +350,7 @@ void openLibraries(lua_State* state, MachineVersion version) {
     lua_setfield(state, -2, "struct");
   }
   if (undoesUnsupported(version)) addRemainingFunctions(state, version);
+  if (followsRedis74(version)) addFeaturesOfRedis74(state);
   lua_pushstring(state, LUA_VERSION);
   lua_setfield(state, -2, "_VERSION");
   lua_pushvalue(state, -1);

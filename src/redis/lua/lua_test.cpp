@@ -217,7 +217,7 @@ TEST_F(Lua, WhatCrashesAPlainLuaIsAnError) {
 }
 
 TEST_F(Lua, TheSandboxIsClosedAndReadOnly) {
-  for (const std::string name : {"loadfile", "dofile", "require", "os", "io", "debug", "print"}) {
+  for (const std::string name : {"loadfile", "dofile", "require", "io", "debug", "print"}) {
     refuses("return " + name, "nonexistent global variable '" + name + "'");
   }
   for (const std::string name : {"load", "loadstring", "collectgarbage", "gcinfo", "newproxy",

@@ -81,6 +81,14 @@ std::expected<const CommandSpec*, std::string_view> allowedCommand(Sandbox& sand
   return &spec;
 }
 
+void noteReads(const Observer* observer, const CommandSpec& command, Args words) {
+  if (observer == nullptr || !observer->wantsChanges() || !command.has(CommandSpec::ReadOnly))
+    return;
+  for (const std::string_view key :
+       keysAmong(words, command).value_or(std::vector<std::string_view>()))
+    observer->changes->addScriptRead(key);
+}
+
 // Runs the command, and leaves its reply in Sandbox::text.
 void runCommand(Sandbox& sandbox, const CommandSpec& command) {
   const WriteCall& call = sandbox.call;
@@ -88,6 +96,7 @@ void runCommand(Sandbox& sandbox, const CommandSpec& command) {
   Reply reply(sandbox.text, sandbox.protocol, sandbox.memoryLeft(), sandbox.errorSize);
   const std::uint64_t workBefore = call.request.work;
   call.request.wasOutOfMemory = false;
+  noteReads(call.request.observer, command, sandbox.words);
   execute(command, {sandbox.words, reply, call.data, call.request}, sandbox.script.mayOverdraw);
   // A script may return a value twice, as Laravel's pop does.
   call.reply.expectValue(2 * reply.largest().bytes);

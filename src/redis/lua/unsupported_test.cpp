@@ -10,7 +10,7 @@ TEST_F(UnsupportedCalls, AFallbackWorksExceptUnderVersion4) {
   for (const MachineVersion version : {MachineVersion(3), MachineVersion(4), MachineVersion(5)}) {
     context.version = version;
     for (const char* script :
-         {"return redis.pcall('INFO').err and 1", "return not pcall(redis.call, 'sort', 'k')",
+         {"return redis.pcall('INFO').err and 1", "return not pcall(redis.call, 'dump', 'k')",
           "return (cjson.new and cjson.new() or cjson).decode('1')",
           "return not pcall(string.dump)", "return not pcall(function() return loadstring end)",
           "return redis.pcall('publish', '+switch-master', 1).err and 1"}) {
@@ -31,7 +31,7 @@ TEST_F(UnsupportedCalls, AnErrorThatLeavesTheScriptUndoesIt) {
   for (const char* call :
        {"redis.call('HEXPIRE')", "redis.call('JSON.GET', 'k')", "return redis.pcall('httl')",
         "error(redis.pcall('info'))", "error('no: ' .. redis.pcall('info').err)",
-        "assert(pcall(redis.call, 'sort'))", "coroutine.wrap(function() gcinfo() end)()",
+        "assert(pcall(redis.call, 'dump'))", "coroutine.wrap(function() gcinfo() end)()",
         "local e = redis.pcall('info') redis.pcall('httl') return e", "cjson.new()"}) {
     refuses(write + call, nothingHasChanged);
   }
@@ -51,7 +51,7 @@ TEST_F(UnsupportedCalls, FromVersion6AnyUnknownCommandUndoesTheScriptThatItEnds)
 
 TEST_F(UnsupportedCalls, AScriptsOwnErrorAfterAFallbackKeepsItsWrites) {
   context.version = 5;
-  const std::string start = "redis.call('incr', 'n') redis.pcall('hexpire') ";
+  const std::string start = "redis.call('incr', 'n') redis.pcall('msetex') ";
   refuses(start + "return redis.error_reply('LOCKED now')", "-LOCKED now");
   refuses(start + "redis.call('srot')", "Unknown Redis command");
   refuses(start + "KEYS.new()", "a nil value");

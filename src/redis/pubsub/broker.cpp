@@ -272,6 +272,20 @@ void Broker::onSnapshotLoaded() {
   removeCutOff();
 }
 
+void Broker::push(Subscriber& subscriber, std::string message) {
+  if (subscriber.loss_) return;
+  if (subscriber.outbox.bytes() > maxUnreadBytes + subscriber.outbox.replyBytes())
+    return drop(subscriber, Loss::Slow);
+  subscriber.outbox.add(std::make_shared<const Frame>(std::move(message), nullptr, &heldBytes_));
+  noteNews(subscriber);
+  if (heldBytes_ > maxHeldBytes) shed();
+}
+
+void Broker::drop(Subscriber& subscriber, Loss loss) {
+  cutOff(subscriber, loss);
+  removeCutOff();
+}
+
 void Broker::revoke(Subscriber& subscriber) {
   subscriber.count() != 0 ? cutOff(subscriber, Loss::Revoked) : noteNews(subscriber);
   removeCutOff();

@@ -108,6 +108,12 @@ class Broker {
   void onSnapshotLoaded();
   // Cuts it off if it has subscriptions. In any case, endTurn() returns its id.
   void revoke(Subscriber& subscriber);
+  // Gives one client a message of its own, within the same limits.
+  void push(Subscriber& subscriber, std::string message);
+  // Cuts it off, with or without subscriptions.
+  void drop(Subscriber& subscriber, Loss loss);
+  // Lets endTurn() return its id.
+  void noteNews(Subscriber& subscriber);
   // Returns the ids of the subscribers that have new messages or are cut off. Some may have left.
   std::vector<std::uint64_t> endTurn();
   // How many got the last message of this turn on that channel.
@@ -134,7 +140,6 @@ class Broker {
   std::shared_ptr<const Frame> frameOf(Publication& publication, const std::string* pattern,
                                        Protocol protocol);
   void beginTurn();
-  void noteNews(Subscriber& subscriber);
   void cutOff(Subscriber& subscriber, Loss loss);
   void removeCutOff();
   void shed();

@@ -47,7 +47,7 @@ std::optional<Shape> shapeOfRead(Args args) {
   if (!read || !read->timeout) return std::nullopt;
   const auto mayWaitAt = [&](std::string_view word) {
     const std::optional<streams::Id> id = streams::parseId(word);
-    return read->isGroup ? word == ">" || id == streams::maxId : word == "$" || id;
+    return read->isGroup ? word == ">" || id == streams::maxId : word == "$" || word == "+" || id;
   };
   if (!std::ranges::all_of(read->ids, mayWaitAt)) return std::nullopt;
   return Shape{.type = ValueType::Stream,
@@ -216,7 +216,9 @@ void BlockingCommand::beginWaiting(const Dataset& data) {
   if (consumes()) return;
   for (std::size_t index = 0; index < keyCount(); ++index) {
     std::string& id = words_[idAt(index)];
-    if (id == "$") id = streams::lastIdText(data.database(header_.database), key(index));
+    const Keyspace& keys = data.database(header_.database);
+    if (id == "$") id = streams::lastIdText(keys, key(index));
+    if (id == "+") id = streams::idBeforeLastEntry(streams::streamOrNone(keys, key(index))).text();
   }
 }
 

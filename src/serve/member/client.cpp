@@ -92,6 +92,7 @@ void ClientConnection::send() {
   const bool hasWork = session_.canProcessInput() || session_.isWaiting();
   if (session_.isClosed() || !isConnected() || (isInputClosed() && !hasWork)) {
     session_.subscriber.unsubscribeAll();
+    shared_.service.tracker.onLeft(session_.client.id);
   } else if (shared_.service.census.holds(session_.client.id)) {
     return;
   }
@@ -279,6 +280,7 @@ void ClientConnection::completeRead() {
 }
 
 void ClientConnection::propose() {
+  shared_.service.tracker.onProposed(session_.client.id, request_.bytes);
   shared_.writes->add({.request = std::exchange(request_.bytes, {}),
                        .priority = session_.priority(),
                        .isTransaction = session_.transaction.has_value(),

@@ -76,6 +76,8 @@ Fields keyspaceFields(const redis::Dataset& data) {
     if (keys.size() == 0) continue;
     fields.emplace_back("db" + to_string(index), fmt::format("keys={},expires={},avg_ttl=0",
                                                              keys.size(), keys.expiringCount()));
+    if (const std::uint64_t hashes = keys.countWithFieldDeadlines(); hashes != 0)
+      fields.back().second += ",subexpiry=" + to_string(hashes);
   }
   return fields;
 }
@@ -154,7 +156,7 @@ std::vector<redis::InfoSection> infoSections(const ServerSettings& settings,
                                              const ServerStats& stats, const Status& status,
                                              const redis::Store* store) {
   return {{"Server",
-           {{"redis_version", std::string(redis::redisVersion)},
+           {{"redis_version", std::string(service.reportedRedisVersion())},
             {"raftlab_version", RAFTLAB_VERSION},
             {"redis_mode", settings.clusterEnabled ? "cluster" : "standalone"},
             {"arch_bits", to_string(8 * sizeof(void*))},
@@ -168,7 +170,11 @@ std::vector<redis::InfoSection> infoSections(const ServerSettings& settings,
             {"maxclients", to_string(settings.maxClients)},
             {"blocked_clients", to_string(service.waiters->blockedCount())},
             {"total_blocking_keys", to_string(service.waiters->keyCount())},
-            {"total_blocking_keys_on_nokey", to_string(service.waiters->groupKeyCount())}}},
+            {"total_blocking_keys_on_nokey", to_string(service.waiters->groupKeyCount())},
+            {"tracking_clients", to_string(service.tracker.clientCount())},
+            {"tracking_total_keys", to_string(service.tracker.table().keyCount())},
+            {"tracking_total_items", to_string(service.tracker.table().useCount())},
+            {"tracking_total_prefixes", to_string(service.tracker.prefixCount())}}},
           {"Memory", memoryFields(settings, stats, store, status.version)},
           {"Persistence", {{"loading", store != nullptr ? "0" : "1"}}},
           {"Stats", statsFields(service, stats)},

@@ -74,6 +74,7 @@ void StoreService::onEvent(const node::Event& event) {
   // Unlike the store's load(), this event runs on the loop, and still before the next entry.
   if (std::holds_alternative<node::event::SnapshotLoaded>(event)) {
     shared_.service.broker.onSnapshotLoaded();
+    shared_.service.tracker.onSnapshotLoaded();
     shared_.service.census.onSnapshotLoaded();
     observer_.onAllKeysChanged();
     if (const redis::Store* store = peekAtStore()) observer_.onUsersChanged(store->data().users);
@@ -97,6 +98,9 @@ void StoreService::observeMessages() {
 }
 
 void StoreService::observeChanges() {
+  observer_.changes = &shared_.service.tracker.changes;
+  observer_.onApplied =
+      std::bind_front(&redis::tracking::Tracker::onApplied, &shared_.service.tracker);
   observer_.onUsersChanged =
       std::bind_front(&redis::ServerContext::onUsersChanged, &shared_.service);
   observer_.onCallsDenied = std::bind_front(&redis::ServerContext::onCallsDenied, &shared_.service);
@@ -150,7 +154,8 @@ void StoreService::adjust(node::ServiceSettings& settings) {
   settings.versionWithStandbys = 6;
   settings.isQuick = redis::isQuickRequest;
   settings.hasWatchers = [&service = shared_.service] {
-    return service.broker.hasSubscriptions() || service.waiters->blockedCount() != 0;
+    return service.broker.hasSubscriptions() || service.waiters->blockedCount() != 0 ||
+           service.tracker.clientCount() != 0;
   };
 }
 
@@ -269,6 +274,8 @@ std::map<std::string_view, std::uint64_t> StoreService::holdings() const {
           {"bytes of messages", service.broker.heldBytes()},
           {"channels", service.census.names(redis::pubsub::Kind::Channel).size()},
           {"patterns", service.census.names(redis::pubsub::Kind::Pattern).size()},
+          {"bytes of tracked keys", service.tracker.table().bytes()},
+          {"tracked prefixes", service.tracker.prefixCount()},
           {"blocked clients", service.waiters->blockedCount()},
           {"awaited keys", service.waiters->keyCount()},
           {"open pops", service.waiters->hasOpenPops() ? 1 : 0}};

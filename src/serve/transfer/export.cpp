@@ -152,16 +152,16 @@ class Export {
     for (std::uint64_t i = 0; i < *count; ++i) {
       const redis::ItemPointer item = redis::loadItem(source, head.revision);
       if (!item) return false;
-      if (item->deadline() < head.now) continue;  // the backup does not count it
+      if (item->end() < head.now) continue;  // the backup does not count it
       progress_.advance(1);
       if (!target) continue;
-      const bool hasExpired = item->deadline() < currentMillis();
+      const bool hasExpired = item->end() < currentMillis();
       ++(hasExpired ? expired_ : written_);
       if (hasExpired) continue;
       hasWritten_ = true;
-      if (!choice_.empty()) ++deadlines_[item->deadline() / 1000];
+      if (!choice_.empty()) ++deadlines_[item->end() / 1000];
       sources_.insert(number);
-      writer_.write(*target, *item);
+      writer_.write(*target, *item, std::max(head.now, currentMillis()));
     }
     return true;
   }

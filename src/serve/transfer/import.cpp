@@ -153,7 +153,7 @@ class Import {
   // Returns the exit code.
   int save() {
     totals_ = items_.sort();
-    if (!extras_.users.isUnused()) version_ = versionFor(extras_.users).value;
+    if (!extras_.users.isUnused()) version_ = std::max(version_, versionFor(extras_.users).value);
     wal::BackupHeader header = {.milliseconds = static_cast<std::uint64_t>(head_.now),
                                 .keys = totals_.keys,
                                 .blockBytes = backupBlockBytes,
@@ -173,7 +173,8 @@ class Import {
       const std::uint64_t largest = largestPartOf(item);
       checkSize(largest);
       largestPart_ = std::max(largestPart_, largest);
-      if (number != 0 || item.type() != redis::ValueType::String) version_ = 2;
+      if (number != 0 || item.type() != redis::ValueType::String) version_ = std::max(version_, 2U);
+      if (item.hasFieldDeadlines()) version_ = redis::firstVersionOfRedis74.value;
       items_.add(number, item);
     };
     const auto leaveKeyOut = [&](std::string_view key, std::string_view reason) {

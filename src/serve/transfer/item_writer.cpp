@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "redis/commands/doubles.h"
+#include "redis/keyspace/hash_fields.h"
 #include "redis/keyspace/hashed.h"
 #include "redis/keyspace/sorted_set.h"
 #include "serve/transfer/failure.h"
@@ -47,12 +48,13 @@ std::vector<streams::Id> deletedPendingIds(const redis::Elements& stream) {
 
 }  // namespace
 
-void ItemWriter::write(redis::DatabaseIndex database, const redis::Item& item) {
+void ItemWriter::write(redis::DatabaseIndex database, const redis::Item& item, redis::Millis now) {
   select(database);
   key_ = item.key();
   switch (item.type()) {
     case redis::ValueType::String: send({"SET", key_, std::string(item.value())}); break;
     case redis::ValueType::Stream: writeStream(item.elements()); break;
+    case redis::ValueType::Hash: writeHash(item.elements(), now); break;
     default: writeCollection(item.type(), item.elements());
   }
   if (item.deadline() != redis::never) send({"PEXPIREAT", key_, std::to_string(item.deadline())});
@@ -116,6 +118,17 @@ void ItemWriter::sendAdded() {
   addedBytes_ = 0;
 }
 
+void ItemWriter::writeHash(redis::Elements hash, redis::Millis now) {
+  redis::fields::removeEarliest(hash, redis::fields::countExpired(hash, now));
+  forEachAt(hash, {0, redis::fields::count(hash)}, [&](redis::Element element) {
+    add("HSET", {redis::hashed::nameOf(element), element.value});
+  });
+  sendAdded();
+  redis::fields::visitDeadlines(hash, [&](std::string_view name, redis::Millis deadline) {
+    send({"HPEXPIREAT", key_, std::to_string(deadline), "FIELDS", "1", std::string(name)});
+  });
+}
+
 void ItemWriter::writeCollection(redis::ValueType type, const redis::Elements& elements) {
   using enum redis::ValueType;
   const std::uint64_t size =
@@ -123,7 +136,6 @@ void ItemWriter::writeCollection(redis::ValueType type, const redis::Elements& e
   forEachAt(elements, {0, size}, [&](redis::Element element) {
     if (type == List) return add("RPUSH", {element.value});
     const std::string_view name = redis::hashed::nameOf(element);
-    if (type == Hash) return add("HSET", {name, element.value});
     if (type == Set) return add("SADD", {name});
     std::array<char, 40> digits = {};
     add("ZADD", {redis::formatNumber(redis::sorted_set::scoreIn(element.value), digits), name});

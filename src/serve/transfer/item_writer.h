@@ -20,7 +20,7 @@ class ItemWriter {
       : remote_(remote), hasStreamCounters_(hasStreamCounters) {}
 
   // Requires that Redis lacks the key.
-  void write(redis::DatabaseIndex database, const redis::Item& item);
+  void write(redis::DatabaseIndex database, const redis::Item& item, redis::Millis now);
   // Puts the elements of a parked pop back. Returns false if their key has another type.
   bool putBack(const redis::parking::Undo& undo);
   // Unlike INFO, it is linearizable at a member of ours.
@@ -35,6 +35,8 @@ class ItemWriter {
   void add(const char* verb, std::initializer_list<std::string_view> words);
   void sendAdded();
 
+  // Leaves out the fields that have expired by `now`.
+  void writeHash(redis::Elements hash, redis::Millis now);
   void writeCollection(redis::ValueType type, const redis::Elements& elements);
   void writeStream(const redis::Elements& stream);
   void writeEntries(const redis::Elements& stream, const std::vector<redis::streams::Id>& deleted);

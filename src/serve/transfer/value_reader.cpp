@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "redis/commands/doubles.h"
+#include "redis/keyspace/hash_fields.h"
 #include "redis/keyspace/hashed.h"
 #include "redis/keyspace/sorted_set.h"
 #include "serve/admin/status_text.h"
@@ -96,8 +97,8 @@ class ScanReader final : public CollectionReader {
       if (type_ == ValueType::Hash && options_.checksFieldExpiry && !page.elements.empty()) {
         return askForExpiryOfFields(page);
       }
-    } else if (std::ranges::any_of(reply.elements, [](auto& at) { return integerIn(at) >= 0; })) {
-      throw UnfitKey("it has fields with their own time to live");
+    } else {
+      takeExpiryOfFields(reply);
     }
     cursor_ == "0" ? command_.clear() : askForPage();
   }
@@ -111,6 +112,16 @@ class ScanReader final : public CollectionReader {
     command_ = {"HPEXPIRETIME", key_, "FIELDS", std::to_string(page.elements.size() / 2)};
     for (std::size_t i = 0; i < page.elements.size(); i += 2) {
       command_.push_back(page.elements[i].text);
+    }
+  }
+
+  // -1 stands for no deadline, and -2 for a field that has expired since the scan.
+  void takeExpiryOfFields(const RespReply& reply) {
+    const auto names = std::span(command_).subspan(4);
+    for (std::size_t i = 0; i < names.size(); ++i) {
+      const redis::Millis time = integerIn(elementAt(reply, i));
+      if (time < -1) redis::fields::remove(elements_, names[i]);
+      redis::fields::setDeadline(elements_, names[i], time < 0 ? redis::never : time);
     }
   }
 

@@ -18,7 +18,9 @@ bool parseReply(std::string_view& input, RespReply& reply) {
   if (end == std::string_view::npos) return false;
   const std::string line(input.substr(0, end));
   input.remove_prefix(end + 2);
-  const std::size_t type = std::string_view("+-:$*").find(line[0]);
+  if (line == "_") return true;
+  const bool isMap = line[0] == '%';
+  const std::size_t type = std::string_view("+-:$*").find(isMap || line[0] == '>' ? '*' : line[0]);
   reply = type == std::string_view::npos ? RespReply{Kind::Error, "NOTRESP " + line}
                                          : RespReply{static_cast<Kind>(type + 1), line.substr(1)};
   if (reply.kind < Kind::Bulk) return true;
@@ -30,7 +32,7 @@ bool parseReply(std::string_view& input, RespReply& reply) {
     input.remove_prefix(size + 2);
     return true;
   }
-  while (std::ssize(reply.elements) < size) {
+  while (std::ssize(reply.elements) < (isMap ? 2 * size : size)) {
     if (!parseReply(input, reply.elements.emplace_back())) return false;
   }
   return true;
@@ -125,8 +127,9 @@ void Client::receive(std::string_view bytes) {
     std::string_view rest = input_;
     RespReply reply;
     if (!parseReply(rest, reply)) return;
+    const bool isPush = input_.starts_with('>');
     input_.erase(0, input_.size() - rest.size());
-    take(reply);
+    isPush&& onPush ? onPush(reply) : take(reply);
   }
 }
 

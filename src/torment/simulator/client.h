@@ -1,4 +1,4 @@
-// A client that speaks RESP2 to simulated servers. Events drive it, and it has one call at a time.
+// A client that speaks RESP to simulated servers. Events drive it, and it has one call at a time.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -58,7 +58,7 @@ class Client {
   const std::string name;
   std::optional<std::size_t> onlyServer = {};
   std::vector<Departure> departures = {};             // it leaves in these ways during some calls
-  std::function<void(const RespReply&)> onPush = {};  // gets the replies outside of a call
+  std::function<void(const RespReply&)> onPush = {};  // gets pushes, and replies outside of calls
   bool acceptsAnyError = false;                       // as an unknown outcome
   bool (*isResult)(const RespReply&) = nullptr;       // a call with such an error counts as done
 

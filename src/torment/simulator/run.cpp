@@ -17,6 +17,8 @@ Workloads drawWorkloads(World& world) {
                                   {"message workload", messageWorkload},
                                   {"stream workload", streamWorkload},
                                   {"bulk workload", bulkWorkload},
+                                  {"tracking workload", trackingWorkload},
+                                  {"field workload", fieldWorkload},
                                   {"user workload", userWorkload}}) {
     if (world.swarm.has(row)) workloads.push_back(make(world));
   }
@@ -30,7 +32,8 @@ Workloads drawCacheWorkloads(World& world) {
   workloads.push_back(cacheWorkload(world));
   workloads.push_back(queueWorkload(world));
   if (world.swarm.has("message workload")) workloads.push_back(messageWorkload(world));
-  for (const char* row : {"stream workload", "bulk workload", "user workload"})
+  for (const char* row :
+       {"stream workload", "bulk workload", "tracking workload", "field workload", "user workload"})
     world.timeline.counters.erase(row);
   if (world.swarm.has("object workload")) workloads.push_back(objectWorkload(world));
   return workloads;

@@ -27,6 +27,8 @@ LISTS = Family(
         "matches": [0, 1, 1, 2, 5, -1, -1, -2, -5, MOST, -MOST, "{no-number}"],
         # Redis's LSET looks only at the lowest 32 bits.
         "position": [0, 1, 2, 130, 2**31 - 1, -1, -2, -130, "{no-number}"],
+        "sort-option": ["DESC", ["LIMIT", "{count}", "{count}"], ["GET", "#"],
+                        ["GET", "*-hash->a"], ["get", "*-string"], ["BY", "nosort"]],
         "lpos-option": [["RANK", "{matches}"], "{with-count}", ["maxlen", "{count}"]],
     },
     commands="""
@@ -40,7 +42,8 @@ LISTS = Family(
         LMPOP {lists} {end} {with-count}? | LMOVE {list} {list} {end} {end}
         RPOPLPUSH {list} {list} | BLPOP {list} {list}* {timeout} | BRPOP {list} {list}* {timeout}
         BLMPOP {timeout} {lists} {end} {with-count}? | BRPOPLPUSH {list} {list} {timeout}
-        BLMOVE {list} {list} {end} {end} {timeout}
+        BLMOVE {list} {list} {end} {end} {timeout} | SORT {list} {sort-option}* ALPHA STORE {list}
+        SORT {list} {sort-option}* | SORT_RO {list} {sort-option}*
     """,
     newer={(7, 2): f"LPOS {{list}} a RANK {LEAST}"},
     growth="RPUSH l1 {many-elements} | LPUSH l2 {many-elements}",

@@ -261,9 +261,9 @@ class ServerTest(ProcessTest):
                        input=source, text=True, check=True)
         member.command = ["env", f"LD_PRELOAD={library}", *member.command]
 
-    def redis(self, *flags):
+    def redis(self, *flags, path=None):
         """A real Redis that keeps nothing on disk."""
-        path = shutil.which("redis-server")
+        path = path or shutil.which("redis-server")
         if not path:
             # Debian's redis-tools has the server's program. It goes by the name that it is given.
             path = self.folder / "redis-server"

@@ -1,0 +1,106 @@
+// Hash fields that expire.
+#include "redis/acl/users_test_support.h"
+
+namespace raft::redis::hashes_expiry_test {
+namespace {
+
+using namespace acl::users_support;
+
+class FieldExpiry : public NamedUsers {
+ protected:
+  // Gives a hash more expired fields than the following requests free.
+  void expireMany() {
+    for (int i = 0; i < 4000; ++i) byAdmin("HSETEX h PX 10 FIELDS 1 " + std::to_string(i) + " 7");
+    byAdmin("HSETEX h PX 11 FIELDS 2 late 7 later 7");
+    server.clock += 12;
+  }
+};
+
+TEST_F(FieldExpiry, NoReplyDependsOnHowFarFreeingHasCome) {
+  for (const char* setup : {"PING", "HSET h kept 1"}) {
+    byAdmin(std::string("FLUSHALL\n") + setup);
+    const Store without = server.store;
+    expireMany();
+    const Store with = server.store;
+    for (const std::string line : {"HLEN h",
+                                   "EXISTS h",
+                                   "TYPE h",
+                                   "DBSIZE",
+                                   "KEYS *",
+                                   "RANDOMKEY",
+                                   "HRANDFIELD h -3",
+                                   "HSCAN h 0 COUNT 9999",
+                                   "HGET h late",
+                                   "HTTL h FIELDS 1 late",
+                                   "HPERSIST h FIELDS 1 late",
+                                   "HINCRBY h late 1",
+                                   "HSETNX h late 1",
+                                   "HSET h late 1",
+                                   "HDEL h late",
+                                   "HDEL h kept",
+                                   "HSETEX h KEEPTTL FIELDS 1 late 1",
+                                   "HGETDEL h FIELDS 1 late",
+                                   "COPY h c\nHLEN c",
+                                   "RENAME h c\nHLEN c",
+                                   "PERSIST h",
+                                   "EXPIRE h 9",
+                                   "RPUSH h x",
+                                   "DEL h"}) {
+      const auto replyOf = [&](const Store& store) {
+        server.store = store;
+        return byAdmin(line + "\nEXISTS h\nHGETALL h\nHPTTL h FIELDS 1 late");
+      };
+      EXPECT_EQ(replyOf(with), replyOf(without)) << setup << ", " << line;
+    }
+  }
+}
+
+TEST_F(FieldExpiry, ATimeThatIsSetBackRevivesNone) {
+  byAdmin("HSETEX h PX 100 FIELDS 1 kept 1");
+  expireMany();
+  server.store.onTimeSet(std::chrono::milliseconds(server.clock), std::chrono::seconds(5),
+                         server.version);
+  server.clock = 5000;
+  EXPECT_EQ(byAdmin("HLEN h\nHPTTL h FIELDS 2 kept late"), ":1\r\n*2\r\n:88\r\n:-2\r\n");
+}
+
+TEST_F(FieldExpiry, AMemberThatLoadsASnapshotFreesTheSame) {
+  byAdmin("HSET h kept 1");
+  const std::string plain = byAdmin("MEMORY USAGE h");
+  expireMany();
+  byAdmin("COPY h c");
+  Store loaded;
+  ASSERT_TRUE(keyspace_support::loadBytes(loaded, keyspace_support::savedBytes(server.store)));
+  for (int i = 0; i < 10; ++i) {
+    const PendingRequest request = begin(admin, "INCR n");
+    const std::uint64_t index = server.entries + 1;
+    loaded.apply({index, std::chrono::milliseconds(++server.clock), index, server.version},
+                 request.bytes);
+    end(admin, request);
+    ASSERT_EQ(loaded.digest(), server.store.digest());
+  }
+  EXPECT_EQ(byAdmin("MEMORY USAGE c"), plain);
+}
+
+TEST_F(FieldExpiry, OnlyAnEntryExpiresAField) {
+  byAdmin("HSET h kept 1\nHSETEX h PX 10 FIELDS 1 f 1");
+  server.clock += 9;
+  const std::uint64_t entries = server.entries;
+  EXPECT_EQ(byAdmin("HLEN h"), ":2\r\n");
+  server.clock += 2;
+  EXPECT_EQ(byAdmin("HLEN h"), ":1\r\n");
+  EXPECT_EQ(server.entries, entries + 1);
+}
+
+TEST_F(FieldExpiry, EarlierVersionsKeepTheirReplies) {
+  const std::string lines = "HSET h f 1\nHSCAN h 0 NOVALUES\nXADD x 1 f 1\nXREAD STREAMS x +";
+  server.version = 5;
+  EXPECT_THAT(byAdmin(lines), AllOf(HasSubstr("-ERR syntax"), HasSubstr("-ERR Invalid stream ID")));
+  EXPECT_THAT(byAdmin("HELLO\nHTTL h FIELDS 1 f"), AllOf(HasSubstr("7.2.6"), HasSubstr("behind")));
+  server.version = 6;
+  EXPECT_THAT(byAdmin("FLUSHALL\nHELLO\n" + lines),
+              AllOf(HasSubstr("7.4.1"), HasSubstr(inResp({"f"})), EndsWith(inResp({"f", "1"}))));
+}
+
+}  // namespace
+}  // namespace raft::redis::hashes_expiry_test
