@@ -44,7 +44,7 @@ class Savepoint {
   bool haveUsersChanged_ = false;
   std::vector<Message> messages_ = {};
   std::uint64_t expiredKeys_ = 0;
-  std::size_t earlierChanges_ = 0;
+  std::uint64_t earlierChanges_ = 0;
 };
 
 }  // namespace raft::redis
