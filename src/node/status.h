@@ -104,7 +104,7 @@ struct Alarm {
 };
 
 // A member's view of itself and its cluster, from Replica::status().
-struct Status {
+struct Status {     // NOLINT(clang-analyzer-optin.performance.Padding): new members go last
   ServerId id = 0;  // 0: no cluster has admitted it yet
   RoleName role = RoleName::Follower;
   Term term = 0;

@@ -108,14 +108,15 @@ constexpr std::uint64_t fixedErrorBytes = 512;
 constexpr std::uint64_t maxKeysFreedAtNewTime = 1024;
 constexpr std::uint64_t maxKeysFreedAtSameTime = 16;
 constexpr std::uint64_t maxFieldsFreedAtOnce = 32;  // of one hash; each counts as a key
+constexpr std::uint64_t lookupsPerFreedField = 8;
 
 // Client-side caching. Beyond these, a client is told to drop more than has changed.
 constexpr std::uint64_t maxChangeListBytes = std::uint64_t{4} << 20;      // of one request
 constexpr std::uint64_t maxInvalidationBytes = std::uint64_t{256} << 10;  // for one client at once
+constexpr std::uint64_t maxInvalidationWork = maxWork / 20;               // for one request
 constexpr std::uint64_t listedKeyOverheadBytes = 64;
 constexpr std::uint64_t trackedKeyOverheadBytes = 160;
-constexpr std::uint64_t maxPrefixBytes = std::uint64_t{32}
-                                         << 10;  // of one client, with the overhead
+constexpr std::uint64_t maxPrefixBytes = std::uint64_t{32} << 10;  // of one client
 
 // Eviction takes the best of so many keys, as in Redis by default.
 constexpr int evictionSamples = 5;

@@ -260,7 +260,7 @@ TEST(Replica, AStandbyReadsLocallyWithoutAQuorumAndIsPromotedOnRequest) {
   std::promise<std::size_t> promise;
   std::future length = promise.get_future();
   cluster.start(1).readLocal(lengthOf, {},
-                             [to = std::move(promise)](Result<std::size_t> read) mutable {
+                             [to = std::move(promise)](const Result<std::size_t>& read) mutable {
                                to.set_value(read.value_or(0));
                              });
   EXPECT_EQ(length.get(), 3U);

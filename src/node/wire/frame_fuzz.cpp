@@ -97,6 +97,10 @@ struct Drawer {
   void fill(std::vector<T>& values) {
     while (input.ConsumeBool()) values.push_back(any<T>());
   }
+  template <class T>
+  void fill(std::optional<T>& value) {
+    if (input.ConsumeBool()) value = any<T>();
+  }
   template <class... Kinds>
   void fill(std::variant<Kinds...>& one) {
     auto left = input.ConsumeIntegralInRange<int>(0, sizeof...(Kinds) - 1);

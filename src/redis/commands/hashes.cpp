@@ -22,11 +22,23 @@ std::optional<fields::Live> findFields(const ReadCall& call) {
 }
 
 std::optional<Elements> withoutExpired(const ReadCall& call, const fields::Live& hash) {
-  const std::uint64_t expired = hash.expired();
-  if (!call.request.spend(workPerLookup * expired, call.reply)) return std::nullopt;
-  Elements copy = hash.elements();
-  fields::removeEarliest(copy, expired);
-  return copy;
+  if (!hash.haveDeadlines()) return hash.elements();
+  // It removes a few from a copy, or else collects the others.
+  const std::uint64_t count = fields::count(hash.elements());
+  const std::uint64_t lookups = std::min(lookupsPerFreedField * hash.expired(), count);
+  if (!call.request.spend(workPerLookup * lookups, call.reply)) return std::nullopt;
+  Elements live;
+  if (lookups < count) {
+    live = hash.elements();
+    fields::removeEarliest(live, hash.expired());
+    return live;
+  }
+  hash.elements().visit(0, count, [&](Element field) {
+    if (hash.deadlineOf(hashed::nameOf(field)) >= call.keys().now())
+      live.put(field.key, field.value);
+    return true;
+  });
+  return live;
 }
 
 void replyWithFields(Reply& reply, const fields::Live& hash, Args names) {

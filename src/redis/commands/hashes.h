@@ -9,7 +9,7 @@ namespace raft::redis::hashes {
 
 // Those of the first key. If it returns nothing, it has replied with an error.
 std::optional<fields::Live> findFields(const ReadCall& call);
-// A copy of the elements without expired fields. If it returns nothing, it has replied with an
+// Elements that begin with the unexpired fields. If it returns nothing, it has replied with an
 // error.
 std::optional<Elements> withoutExpired(const ReadCall& call, const fields::Live& hash);
 

@@ -197,6 +197,9 @@ void hgetex(const WriteCall& call) {
   const Millis deadline = options->deadline.value_or(never);
   if (deadline <= call.keys().now()) return takeFields(call, *hash, options->operands);
   if (deadline != never && !admitDeadlines(call, options->operands)) return;
+  if (options->hasKeyword &&
+      !call.request.spend(workPerDeadline * options->operands.size(), call.reply))
+    return;
   replyWithFields(call.reply, *hash, options->operands);
   if (deadline != never || options->hasKeyword) setDeadlines(call, options->operands, deadline);
 }

@@ -21,26 +21,25 @@ struct Change {
   Cause cause = Cause::Command;
 };
 
-// It holds at most maxChangeListBytes.
+// Each of its two lists holds at most maxChangeListBytes.
 struct ChangeList {
   void add(std::uint8_t database, std::optional<std::string_view> key, Change::Cause cause) {
-    if (!takeRoomFor(key.value_or(""))) return void(overflown.set(database));
+    changeBytes += listedKeyOverheadBytes + key.value_or("").size();
+    if (changeBytes > maxChangeListBytes) return void(overflowed.set(database));
     changes.push_back({database, std::optional<std::string>(key), cause});
   }
   void addScriptRead(std::string_view key) {
-    if (takeRoomFor(key)) scriptReads.emplace_back(key);
+    readBytes += listedKeyOverheadBytes + key.size();
+    if (hasAllReads()) scriptReads.emplace_back(key);
   }
-  bool takeRoomFor(std::string_view key) {
-    bytes += listedKeyOverheadBytes + key.size();
-    return isComplete();
-  }
-  bool isComplete() const { return bytes <= maxChangeListBytes; }
+  bool hasAllReads() const { return readBytes <= maxChangeListBytes; }
 
   bool isWanted = false;  // otherwise nobody adds to it
   std::vector<Change> changes = {};
-  std::bitset<databaseCount> overflown = {};  // any of their keys may have changed
+  std::bitset<databaseCount> overflowed = {};  // any of their keys may have changed
   std::vector<std::string> scriptReads = {};
-  std::uint64_t bytes = 0;
+  std::uint64_t changeBytes = 0;
+  std::uint64_t readBytes = 0;
 };
 
 }  // namespace raft::redis

@@ -36,7 +36,8 @@ std::string messageOf(Protocol protocol, const std::set<std::string>& keys) {
   return message;
 }
 
-// CLIENT CACHING counts for the next command or transaction. Within one, it would come too late.
+// CLIENT CACHING counts for the next command or transaction. A transaction that contains it
+// runs its reads first, so all of them are tracked.
 bool tracksCommand(const RespSession& session, Mode mode, std::size_t index) {
   const auto decides = [](const CommandSpec* row) { return row->is(CommandKind::Tracking); };
   if (session.transaction && std::ranges::any_of(session.transaction->rows, decides)) return true;
@@ -154,18 +155,22 @@ void Tracker::onProposed(ClientId id, std::string_view request) {
 }
 
 void Tracker::onApplied(std::string_view request) {
-  const ChangeList list = std::exchange(changes, {.isWanted = true});
+  ChangeList list = std::exchange(changes, {.isWanted = true});
   const std::uint64_t hash = proposals_.empty() ? 0 : xxh3(request, 0);
   const auto own = proposals_.lower_bound({hash, 0});
   const ClientId author = own != proposals_.end() && own->first == hash ? own->second : 0;
   if (author != 0 && clients_.at(author).tracksScripts) {
     for (const std::string& key : list.scriptReads) track(clients_.at(author), key);
-    if (!list.isComplete()) invalidateAll(author, author);
+    if (!list.hasAllReads()) invalidateAll(author, author);
   }
-  for (const Change& change : list.changes)
-    onChange(change, change.cause == Change::Cause::Command ? author : 0);
+  work_ = 0;
+  for (const Change& change : list.changes) {
+    if (work_ > maxInvalidationWork) list.overflowed.set(change.database);
+    if (!list.overflowed[change.database])
+      onChange(change, change.cause == Change::Cause::Command ? author : 0);
+  }
   for (std::uint8_t database = 0; database < databaseCount; ++database) {
-    if (list.overflown[database]) onChange({database}, 0);
+    if (list.overflowed[database]) onChange({database}, 0);
   }
   sendDue();
 }
@@ -186,6 +191,8 @@ void Tracker::onChange(const Change& change, ClientId author) {
   for (std::size_t length = 0; length <= key.size(); ++length) {
     const auto next = prefixes_.lower_bound(key.substr(0, length));
     if (next == prefixes_.end() || !next->first.starts_with(key.substr(0, length))) return;
+    work_ += workPerVisit + length;
+    length = std::ranges::mismatch(key, next->first).in1 - key.begin();  // none is shorter
     if (next->first.size() != length) continue;
     for (const ClientId id : next->second) {
       if (hearsOf(id, change, author)) nextFor(id, author).add(next->first, key);
@@ -193,16 +200,17 @@ void Tracker::onChange(const Change& change, ClientId author) {
   }
 }
 
-// If its patterns take too long to tell, the client drops all keys, and learns no name.
+// If it takes too long to tell, the client drops all keys, and learns no name.
 bool Tracker::hearsOf(ClientId id, const Change& change, ClientId author) {
   Client& client = clients_.at(id);
+  work_ += workPerLookup + (change.key ? change.key->size() : 0);
   const acl::UserPointer& user = client.session->user();
   if (user && !user->rules.databases[change.database]) return false;
   if (!change.key) return true;
   if (client.options.isNoLoop && id == author) return false;
-  std::uint64_t work = 0;
-  const std::optional<bool> isAllowed =
-      user ? acl::allowsKey(user->rules, *change.key, Access::None, work) : true;
+  std::optional<bool> isAllowed;
+  if (work_ <= maxInvalidationWork)
+    isAllowed = user ? acl::allowsKey(user->rules, *change.key, Access::None, work_) : true;
   if (!isAllowed.has_value()) due_[id].isAll = client.afterReply.isAll = true;
   return isAllowed.value_or(false);
 }
@@ -233,13 +241,15 @@ void Tracker::send(const Client& client, const Invalidations& invalidations) {
   ServerContext& server = client.session->server();
   const ClientId redirect = client.options.redirect;
   RespSession& target = redirect != 0 ? *server.sessions.at(redirect) : *client.session;
+  const Protocol protocol = target.client.protocol;
+  if (protocol == Protocol::Resp2 && redirect == 0) return;
+  if (!invalidations.isAll && invalidations.groups.empty()) return;
+  const bool listens = protocol == Protocol::Resp3 || target.subscriber.count() != 0;
   if (target.userName() != client.session->userName() || !target.client.isAuthenticated ||
-      target.isClosed()) {
+      target.isClosed() || !listens) {
     closeSession(target);
     return closeSession(*client.session);
   }
-  const Protocol protocol = target.client.protocol;
-  if (protocol == Protocol::Resp2 && (redirect == 0 || target.subscriber.count() == 0)) return;
   if (invalidations.isAll) return server.broker.push(target.subscriber, messageOf(protocol, {}));
   for (const auto& [group, keys] : invalidations.groups)
     server.broker.push(target.subscriber, messageOf(protocol, keys));

@@ -96,6 +96,7 @@ class Tracker {
   std::set<std::pair<std::uint64_t, ClientId>> proposals_ = {};
   std::map<ClientId, Invalidations> due_ = {};  // empty between calls
   KeyTable table_ = {};
+  std::uint64_t work_ = 0;  // for the changes of one request
 };
 
 }  // namespace raft::redis::tracking

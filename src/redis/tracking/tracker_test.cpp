@@ -90,6 +90,29 @@ TEST_F(Tracking, NoNameReachesAnotherTeam) {
               HasSubstr("does not exist"));
 }
 
+TEST_F(Tracking, NestedPrefixesOfSeveralClientsMatch) {
+  byAdmin("HELLO 3\nCLIENT TRACKING ON BCAST PREFIX ab PREFIX aca");
+  byAnn("CLIENT TRACKING ON BCAST PREFIX aa PREFIX abba PREFIX abcd PREFIX acb");
+  EXPECT_EQ(after("MSET a 1 abc 1 abcde 1 acb 1 acc 1"), drop("abcde") + drop("acb"));
+}
+
+TEST_F(Tracking, ManyReadsTellNothingAndTooManyWritesEmptyTheCache) {
+  const auto repeated = [](const std::string& call) {
+    return "EVAL \"for i = 1, 50000 do " + call + " end redis.call('incr', 'b')\" 0";
+  };
+  byAnn("CLIENT TRACKING ON BCAST");
+  EXPECT_EQ(after(repeated("redis.call('exists', 'b', 'c')")), "");
+  EXPECT_EQ(after(repeated("redis.call('incr', 'b')")), dropAll);
+}
+
+TEST_F(Tracking, ATargetThatCannotListenIsClosed) {
+  RespSession target(server.service, 103, "h:3");
+  byAdmin("CLIENT TRACKING ON REDIRECT 103\nGET a");
+  EXPECT_FALSE(admin.isClosed());
+  byAnn("SET a 1");
+  EXPECT_TRUE(admin.isClosed() && target.isClosed());
+}
+
 TEST_F(Tracking, ARedirectionEndsWithItsTarget) {
   {
     RespSession target(server.service, 103, "h:3");
