@@ -138,6 +138,22 @@ TEST_F(LastCopy, AClassThatCannotSaveAnEmptyStoreRestores) {
   EXPECT_TRUE(restoreCopy<WithoutHasData<Store>>(folder, store));
 }
 
+TEST_F(LastCopy, ALoadWaitsWhileTheDiskFailsAtAnOwedCopy) {
+  found({.syncs = true});
+  failSync();
+  ASSERT_TRUE(first.start());
+  const std::string marker = fileName(FileKind::StoreUncopied);
+  first.folder.put(marker, "");
+  first.folder.keepFile(marker);
+  timeline.run(5s);
+  ASSERT_TRUE(first.isUp());
+  EXPECT_TRUE(first.hasReported(marker));
+  EXPECT_EQ(first.store.loads, 0U);
+  first.folder.keepFile("");
+  EXPECT_TRUE(eventually([&] { return first.store.loads == 1; }));
+  EXPECT_TRUE(write(first));
+}
+
 TEST_F(LastCopy, AKillInASyncCostsNoCopy) {
   found({.syncs = true});
   ASSERT_TRUE(write(first));

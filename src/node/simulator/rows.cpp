@@ -100,7 +100,7 @@ const Row Rows::faults_[] = {
   {"failed read",              { 50,   0,   0,  15,   0,  15}, &Nemesis::failRead},
   {"failed open or listing",   { 40,   0,   0,  25,   0,  20}, &Nemesis::failLookup},
   {"failed change of a name",  { 30,   0,   0,  15,   0,  15}, &Nemesis::failNameChange},
-  {"snapshot that stays",      { 50,  15,   0,  15,   0,  15}, &Nemesis::failRemoval},
+  {"snapshot that stays",      { 50,  60,   0,  15,   0,  15}, &Nemesis::failRemoval},
   {"full disk",                { 50,   0,   0,  15,   0,  15}, &Nemesis::fillDisk},
   {"small disk",               { 25,   0,   0,  10,   0,  15}, &Nemesis::shrinkDisk},
   {"no inodes",                { 20,   0,   0,  10,   0,  15}, &Nemesis::useUpInodes},
@@ -129,7 +129,7 @@ const Row Rows::faults_[] = {
   // These need the simulator's state machines.
   {"early expiry",             { 50,   0,   0,   0,   0,   0}, &Faults::expireCalls},
   {"kill in a store",          { 60,  40,   0,  40,   0,   0}, &Nemesis::killInStore, onDisk},
-  {"kill in a sync",           { 40,  30,   0,  40,   0,   0}, &Nemesis::killInSync, onDisk},
+  {"kill in a sync",           { 40, 100,   0,  40,   0,   0}, &Nemesis::killInSync, onDisk},
   {"failed sync of a store",   { 50,   0,   0,  80,   0,   0}, &Nemesis::failStoreSync, onDisk},
   {"foreign store",            {  0,   0,   0,  80,   0,   0}},
   {"long apply",               { 50,   0,   0,   0,   0,   0}, &Faults::applyLong},

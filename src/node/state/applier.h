@@ -129,6 +129,7 @@ class Applier {
   void onDiscarded();
   void loadIfDue();
   void load();
+  void postponeLoad(Index index, const wal::Error& error);
   void noteDoubt();
   void scheduleSnapshot(std::uint64_t lastSize);
 
@@ -169,6 +170,7 @@ class Applier {
   Time saveNotBefore_ = {};
   Time syncHangsAt_ = Time::max();
   Time syncNotBefore_ = {};
+  Time loadNotBefore_ = {};
   Time copyNeededUntil_ = {};
   Index catchUpTo_ = 0;
   Time catchUpUntil_ = {};
