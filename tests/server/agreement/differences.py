@@ -59,6 +59,7 @@ def is_comparable_when_full(words):
         return False  # the command's mirror needs memory
     return not {unwrapped(words)[0], name_of(words)} & {
         "LMOVE", "BLMOVE", "RPOPLPUSH", "BRPOPLPUSH",  # they work here, so that workers go on
+        "SORT",  # without STORE, it is a read here
         "SCRIPT LOAD",  # scripts have a budget of their own here
         "MULTI",  # Redis refuses to queue any command, even one that frees memory
         "FLUSHALL", "FLUSHDB"}  # an empty Redis is still full, since it counts its own memory

@@ -67,7 +67,7 @@ async function useIoredis({ io }, other) {
 async function useRefusedScript({ io, port }) {
   const lua = `return redis.call(ARGV[1], KEYS[1]) -- new to the cache: ${port}`;
   io.defineCommand("onKey", { numberOfKeys: 1, lua });
-  await assert.rejects(io.multi().onKey("jobs", "sort").exec(), /EXECABORT/);
+  await assert.rejects(io.multi().onKey("jobs", "dump").exec(), /EXECABORT/);
   assert.deepEqual(await io.multi().onKey("jobs", "incr").exec(), [[null, 1]]);
 }
 
