@@ -71,8 +71,10 @@ class Mistakes(LabTest):
         self.assertEqual(failure.get("file", "failure.yaml"), "failure.yaml")  # so it repeats
 
     def test_a_failure_that_does_not_repeat_has_its_page(self):
-        raft = edited('"sync"', '"sync"; "os"', "random.Intn(300)", "os.Getpid()*97%300",
-                      *MISTAKES["two votes"][2:])
+        raft = edited('"sync"', '"sync"; "os"', "LastTerm int", "LastTerm int; Unique []byte",
+                      "votes, args :=",
+                      'unique, _ := os.ReadFile("/proc/sys/kernel/random/uuid"); votes, args :=',
+                      "rf.last().Term}", "rf.last().Term, unique}", *MISTAKES["two votes"][2:])
         report = self.grade("--topic", "split-vote", raft=raft)
         self.assertRegex(str(report["notes"]), "may not repeat.*open failure.html")
         self.assertTrue(report["failure"]["events"] and (self.folder / "failure.html").exists())
