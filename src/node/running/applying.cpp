@@ -8,6 +8,7 @@ namespace raft::node {
 // commit as the effect of a step, so this one goes with an input that changes nothing.
 void RunningNode::restoreCommit(Index stored) {
   if (server_.isLeader() || stored <= server_.commitIndex) return;
+  detector_.onCommitRestored();
   const Input nothing = Propose{};
   server_.step(host_.now(), nothing, effects_);
   effects_.tell(CommitAdvanced{.before = server_.commitIndex, .after = stored});
@@ -64,6 +65,18 @@ void RunningNode::onSnapshotLoaded() {
   clock_.onSet();
   const machine::ReplicatedState::BatchId own = applier_.state().lastBatchOf(server_.id);
   if (own.incarnation == roster_.starts) calls_.proposals.onReplacedBySnapshot(own.sequence);
+  if (own.incarnation > roster_.starts) beginSessionAfter(own.incarnation);
+}
+
+// The clock normally gives each start a later session. If it has gone back, and the directory is a
+// copy, the cluster may know a later one, and would drop all commands of this. The step is random,
+// since the log may hold further sessions, whose replies must not pass for this member's own.
+void RunningNode::beginSessionAfter(std::uint64_t incarnation) {
+  roster_.starts = incarnation + 1 + random_.below(maxSessionStep);
+  calls_.proposals.expire(Time::max(),
+                          {Error::Code::Timeout,
+                           "The cluster knows a start of this member with a later clock, so it "
+                           "has begun a new session."});
 }
 
 }  // namespace raft::node

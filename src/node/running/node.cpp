@@ -90,6 +90,8 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
                                       Index index) { calls_.reads.onResponse(requestId, index); },
            .confirmByLease = [this] { return elections_.lease.confirmRead(); }}) {
   onVersionInForce(applier_.lastApplied());
+  const std::chrono::milliseconds session(roster_.starts);
+  if (session > host.wallTime() + std::chrono::seconds(1)) beginSessionAfter(roster_.starts);
   // The machine's commit may have overtaken the member file. Known addresses may be later ones.
   if (applier_.keepsState()) mergeTable(roster_, table_, knownIdsOf(roster_));
   roster_.self.id != ServerId{0} ? startServer() : host_.report(event::AwaitingAdmission{});
@@ -179,9 +181,10 @@ void RunningNode::onApplied(Index index, const machine::ReplicatedState::Applied
   clock_.onApplied();
   if (applied.effect == Effect::Commands) {
     detector_.onCommandsApplied(replies);
-    const bool isOwn =
-        applied.batch.origin == server_.id && applied.batch.incarnation == roster_.starts;
-    if (isOwn) calls_.proposals.onApplied(applied.batch.sequence, replies);
+    const auto [origin, incarnation, sequence] = applied.batch;
+    if (origin != server_.id) return;
+    if (incarnation == roster_.starts) calls_.proposals.onApplied(sequence, replies);
+    if (incarnation > roster_.starts) beginSessionAfter(incarnation);
   } else if (applied.effect == Effect::Members) {
     onTableChanged();
   } else if (applied.effect == Effect::Unreadable) {

@@ -134,6 +134,7 @@ class RunningNode final : public Node {
   // applying.cpp
   Applier::Callbacks applierCallbacks();
   void onSnapshotLoaded();
+  void beginSessionAfter(std::uint64_t incarnation);
   void restoreCommit(Index stored);
   void applyCommitted();
   Time applyingDueAt() const;

@@ -80,6 +80,49 @@ TEST_F(Restored, AKilledMemberKeepsTheCommitsInItsLog) {
   expectThatItStaysOut();
 }
 
+// Both histories compare digests at the same entries.
+TEST_F(Restored, ALocalReadAtAMemberThatIsAheadRaisesNoAlarmOfDivergence) {
+  const auto compareOften = [&](SimulatedMember& member, const std::string& value, int writes) {
+    for (int i = 1; i <= 4 * writes; ++i) {
+      ASSERT_TRUE(call(member, {.value = value}));
+      if (i % writes == 0) timeline.run(10s);
+    }
+  };
+  for (SimulatedMember& member : cluster.members) member.isChecked = false;
+  compareOften(ahead, "lost", 2);
+  for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
+  restore();
+  compareOften(*restored[0], "new", 1);
+  ahead.mayStop = true;
+  const SimulatedMember& leading =
+      *restored.at(restored[0]->status().leader == restored[0]->status().id ? 0 : 1);
+  cluster.network.hold(leading.number(), ahead.number(), 3s);
+  ASSERT_TRUE(ahead.start());
+  ahead.readLocal({}, 1s, [](const Result<>&) {});
+  ASSERT_TRUE(stops(ahead));
+  EXPECT_EQ(ahead.status().problemCode, Error::Code::Stale);
+}
+
+// All have restarted, so nobody knows that the copy is stale.
+TEST_F(Members, ACopyFromBeforeAStartWithALaterClockTakesWrites) {
+  SimulatedMember& original = follower();
+  SimulatedMember& copy = cluster.copyOf(original);
+  original.crash(Crash::Kill);
+  original.wallOffset = 1h;
+  ASSERT_TRUE(original.start() && write(original));
+  timeline.run(1s);
+  for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
+  for (SimulatedMember& member : cluster.members)
+    ASSERT_TRUE(&member == &original || member.start());
+  ASSERT_TRUE(copy.start());
+  timeline.run(3s);
+  for (SimulatedMember& member : cluster.members) member.isChecked = false;
+  std::optional<Result<std::string>> reply;
+  copy.callUnchecked({.value = "v"}, 5s, [&](Result<std::string> it) { reply = std::move(it); });
+  timeline.run(6s);
+  EXPECT_TRUE(reply && *reply);
+}
+
 TEST_F(Restored, AMemberKeepsItsCommitsAlthoughTheOthersHaveCompactedAndRestarted) {
   loseWrites(false);
   restore();

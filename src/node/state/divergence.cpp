@@ -62,6 +62,7 @@ void DivergenceDetector::onComparisonApplied(Index index) {
 
 // An earlier release would count an unconfirmed digest as a vote, so it gets none.
 void DivergenceDetector::send(ServerId peer, Index index, const Testimony& own) {
+  if (mayBeAhead_) return;
   const Digest digest{index, own.value};
   if (own.isUnconfirmed) {
     if (!links_.speaking(provenanceProtocol).contains(peer)) return;
@@ -194,6 +195,11 @@ void DivergenceDetector::findDisputes(Time now) {
 }
 
 void DivergenceDetector::update(Time now) {
+  if (mayBeAhead_) {
+    if (!server_.leader() || server_.log.term(server_.commitIndex) != server_.currentTerm) return;
+    mayBeAhead_ = false;
+    connections_.clear();  // so that each peer gets the digests
+  }
   const bool isDisputeDue = !alarm_ && now >= reportDisputeAt_;
   if (!std::exchange(hasNews_, false) && !isDisputeDue) return;
   for (const auto& [member, kept] : digests_) judge(member);

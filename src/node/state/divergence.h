@@ -29,6 +29,9 @@ class DivergenceDetector {
   void onCommandsApplied(const std::vector<std::string>& replies);
   void onComparisonApplied(Index index);
   void onSnapshotLoaded() { replyHash_.reset(); }
+  // The member applies commits that only its own disk vouches for. They may be of another history
+  // than the cluster's, so nobody compares its digests until a leader has continued its log.
+  void onCommitRestored() { mayBeAhead_ = true; }
   void receive(ServerId peer, const Digest& digest);
   void receive(ServerId peer, const ReplyHash& hash);
   void receive(ServerId peer, const UnconfirmedDigest& digest);
@@ -78,6 +81,7 @@ class DivergenceDetector {
 
   // Since the last comparison. Nothing if a snapshot has replaced some of those commands.
   std::optional<std::uint64_t> replyHash_;
+  bool mayBeAhead_ = false;
   bool needsCheck_ = false;
   Time nextCheckAt_ = {};
   std::map<ServerId, LinkId> connections_ = {};
