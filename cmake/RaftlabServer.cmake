@@ -62,9 +62,6 @@ raftlab_warnings(raftlab-server)
 # These take long to compile, and their tests mostly wait.
 raftlab_cold(raftlab_serve "" -O0)
 raftlab_cold(raftlab-server -O1 -O0)
-if(TARGET raftlab_torment_test_support_code)
-  raftlab_cold(raftlab_torment_test_support_code -O1 -O0) # the server's simulator
-endif()
 
 # Tests of these floors include their internal headers, so the packages are public.
 target_include_directories(

@@ -125,6 +125,12 @@ function(raftlab_test_program program floor)
     TEST_LIST found)
   set_tests_properties(${found} PROPERTIES REQUIRED_FILES $<TARGET_FILE:${program}>
                                            PROCESSORS ${RAFTLAB_SLOTS_OF_A_CORE})
+  # The long ones begin early, so that none runs alone at the end.
+  set(long ${found})
+  list(FILTER long INCLUDE REGEX "/(Seeded|StoreHunt|Chaos)\\.")
+  if(long)
+    set_tests_properties(${long} PROPERTIES COST 50)
+  endif()
   if(test_THOROUGH)
     set_tests_properties(${found} PROPERTIES LABELS thorough)
   elseif(CMAKE_BUILD_TYPE STREQUAL Sanitizers)
@@ -163,6 +169,9 @@ function(raftlab_floor_tests name)
     target_link_libraries(${support}_code PRIVATE ${support})
     # Seeded tests spend their time in these few sources.
     raftlab_test_code(${support}_code -Og)
+    if(name MATCHES "^(wal|node|torment)$")
+      raftlab_cold(${support}_code -O1 -O1) # the simulators of disk, node and server
+    endif()
     set_target_properties(${support}_code PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
     # Last, since what it links must not contain itself.
     target_link_libraries(${support} INTERFACE ${support}_code)

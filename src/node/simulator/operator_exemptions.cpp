@@ -166,8 +166,7 @@ bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) {
     const auto isSelf = [&](const Process& it) {
       return it.cluster == process.cluster && it.id == process.id;
     };
-    const bool wasSelf =
-        own.cluster == 0 && (own.directory == process.directory || process.volume.lineage.isCopied);
+    const bool wasSelf = own.cluster == 0 && own.original == process.original;
     return (isSelf(own) || wasSelf) && std::ranges::any_of(processes_, [&](const Process& other) {
              return other.settings.address == own.settings.address && !isSelf(other) &&
                     (!wasSelf ||

@@ -59,6 +59,7 @@ class OperatorJudge {
     Time startedAt;
     Side side = volume.lineage.side;
     std::uint64_t directory = volume.lineage.directory;
+    std::uint64_t original = volume.lineage.original;
     Time endedAt = Time::max();
     std::uint64_t cluster = 0;  // 0: it is not admitted
     ServerId id = 0;

@@ -49,7 +49,8 @@ struct Lineage {
   bool isCopied = false;   // it is a copy, or has one
   bool lacksFile = false;  // the operator has deleted one
   bool lacksFirstStore = false;
-  std::uint64_t directory = 0;  // each empty start and each placed copy gets a new number
+  std::uint64_t directory = 0;         // each empty start and each placed copy gets a new number
+  std::uint64_t original = directory;  // of the empty start, so a copy keeps it
   std::optional<std::size_t> lastProcess = {};  // the judge numbers all processes of a run
 };
 

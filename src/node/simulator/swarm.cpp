@@ -1,6 +1,7 @@
 #include "node/simulator/swarm.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 namespace raft::node::simulator {
@@ -23,10 +24,13 @@ bool isDrawn(std::string_view name, std::uint64_t seed, Profile profile) {
 }  // namespace
 
 const Row* Rows::find(std::string_view name) {
-  for (const Row& row : all()) {
-    if (row.name == name) return &row;
-  }
-  return nullptr;
+  static const auto byName = [] {
+    std::map<std::string_view, const Row*> rows;
+    for (const Row& row : all()) rows.emplace(row.name, &row);
+    return rows;
+  }();
+  const auto found = byName.find(name);
+  return found == byName.end() ? nullptr : found->second;
 }
 
 std::uint32_t drawFounders(std::uint64_t seed, Profile profile) {

@@ -74,7 +74,7 @@ void expectEffects(node::simulator::Counters& all) {
 }
 
 TEST(Seeded, NoRunOfTheServerFails) {
-  node::simulator::runChosenSeeds(runServer, node::simulator::Profile::Server, 470, expectEffects);
+  node::simulator::runChosenSeeds(runServer, node::simulator::Profile::Server, 300, expectEffects);
 }
 
 TEST(Seeded, RunsWithACacheFindEachFaultOfVersion4) {

@@ -112,6 +112,11 @@ class UserWorkload final : public Workload {
       return change(admin, last->undo, last->revokes | last->keeps, last->grants);
     }
     inForce_ = &world_.timeline.oneOf(revocations_);
+    for (Actor& actor : actors_) {
+      const bool isIdle = actor.client.isConnected() && !actor.client.isCalling() &&
+                          !actor.client.onPush && actor.queued.empty();
+      if (isIdle && world_.timeline.oneIn(4)) queue(actor);  // so that its EXEC meets the change
+    }
     change(admin, inForce_->rules, inForce_->grants | inForce_->keeps, inForce_->revokes);
   }
 
