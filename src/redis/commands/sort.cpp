@@ -60,6 +60,19 @@ Parsed<Options> parseOptions(Args args) {
   return options;
 }
 
+struct Range {
+  std::uint64_t first;
+  std::uint64_t count;
+};
+
+// The ranks that LIMIT chooses, in ascending order.
+Range pageOf(const Options& options, std::uint64_t size) {
+  const auto skipped = std::min<std::uint64_t>(std::max<std::int64_t>(options.offset, 0), size);
+  const std::uint64_t rest = size - skipped;
+  const auto count = options.count < 0 ? rest : std::min<std::uint64_t>(rest, options.count);
+  return {options.isDescending ? rest - count : skipped, count};
+}
+
 using Value = std::optional<std::string_view>;
 
 // Each function that returns false has replied with an error.
@@ -70,15 +83,18 @@ class Sorter {
   bool run() {
     const Item* item = call_.find(call_.args[1]);
     if (item == nullptr) return true;
-    if (!collect(*item)) return false;
+    const ValueType type = item->type();
+    if (type != ValueType::List && type != ValueType::Set && type != ValueType::SortedSet)
+      return fail(wrongType);
+    const std::uint64_t size = type == ValueType::SortedSet ? sorted_set::sizeOf(item->elements())
+                                                            : item->elements().size();
+    const Range page = pageOf(options_, size);
     // A set has no order of its own.
-    if (!options_.keepsOrder || item->type() == ValueType::Set) {
-      if (!weigh()) return false;
-      std::ranges::sort(rows_, {},
-                        [](const Row& it) { return std::tie(it.score, it.text, it.element); });
-    }
-    if (options_.isDescending) std::ranges::reverse(rows_);
-    return gather();
+    if (options_.keepsOrder && type != ValueType::Set) return collect(*item, page) && gather(rows_);
+    if (!collect(*item, {0, size}) || !weigh()) return false;
+    std::ranges::sort(rows_, {},
+                      [](const Row& it) { return std::tie(it.score, it.text, it.element); });
+    return gather(std::span(rows_).subspan(page.first, page.count));
   }
 
   std::vector<Value> result = {};  // valid until the next change
@@ -102,24 +118,22 @@ class Sorter {
     return spent_ <= limit_ || call_.request.allows(UINT64_MAX, call_.reply);
   }
 
-  bool collect(const Item& item) {
+  bool collect(const Item& item, Range range) {
     const ValueType type = item.type();
-    if (type != ValueType::List && type != ValueType::Set && type != ValueType::SortedSet)
-      return fail(wrongType);
-    const Elements& elements = item.elements();
-    const std::uint64_t size =
-        type == ValueType::SortedSet ? sorted_set::sizeOf(elements) : elements.size();
-    if (!spend(workPerLookup * size)) return false;
-    rows_.reserve(size);
+    const std::uint64_t end = range.first + range.count;
+    if (!spend(workPerLookup * range.count)) return false;
+    rows_.reserve(range.count);
     const auto add = [&](std::string_view element) {
       rows_.push_back({element});
       return true;
     };
     if (type == ValueType::SortedSet) {
-      sorted_set::visit(elements, 0, size, false, [&](auto entry) { return add(entry.member); });
+      sorted_set::visit(item.elements(), range.first, end, false,
+                        [&](auto entry) { return add(entry.member); });
     } else {
-      elements.visit(
-          [&](Element it) { return add(type == ValueType::Set ? hashed::nameOf(it) : it.value); });
+      item.elements().visit(range.first, end, [&](Element it) {
+        return add(type == ValueType::Set ? hashed::nameOf(it) : it.value);
+      });
     }
     return true;
   }
@@ -155,7 +169,7 @@ class Sorter {
       if (!options_.keepsOrder && !lookUp(options_.by.value_or("#"), row.element, weight))
         return false;
       if (!spend(comparisons * (weight.value_or("").size() + row.element.size()))) return false;
-      const auto score = weight && !options_.isAlpha ? parseLenientDouble(*weight) : 0;
+      const auto score = weight && !options_.isAlpha ? parseSortWeight(*weight) : 0;
       if (!score) return fail("ERR One or more scores can't be converted into double");
       row.score = *score;
       if (options_.isAlpha) row.text = weight;
@@ -163,11 +177,8 @@ class Sorter {
     return true;
   }
 
-  bool gather() {
-    const std::int64_t first = std::clamp<std::int64_t>(options_.offset, 0, std::ssize(rows_));
-    const std::int64_t rest = std::ssize(rows_) - first;
-    const auto page =
-        std::span(rows_).subspan(first, options_.count < 0 ? rest : std::min(rest, options_.count));
+  bool gather(std::span<Row> page) {
+    if (options_.isDescending) std::ranges::reverse(page);
     if (!spend(workPerLookup * page.size() * options_.gets.size())) return false;
     for (const Row& row : page) {
       for (const std::string_view pattern : options_.gets) {

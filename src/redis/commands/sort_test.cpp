@@ -14,6 +14,22 @@ TEST_F(Sort, ComparesBytesAndBreaksTiesByTheElement) {
   EXPECT_EQ(byAdmin("SORT l BY w*->f ALPHA DESC LIMIT 0 1 GET # GET w*->f"), inResp({"b", "2"}));
 }
 
+TEST_F(Sort, PagesInEitherDirectionWithAndWithoutSorting) {
+  byAdmin("RPUSH l 3 1 4 2\nZADD z 1 3 2 1 3 4 4 2");
+  for (const std::string key : {"l", "z"}) {
+    EXPECT_EQ(byAdmin("SORT " + key + " BY nosort LIMIT 1 2"), inResp({"1", "4"}));
+    EXPECT_EQ(byAdmin("SORT " + key + " BY nosort DESC LIMIT 2 9"), inResp({"1", "3"}));
+    EXPECT_EQ(byAdmin("SORT " + key + " DESC LIMIT -1 3"), inResp({"4", "3", "2"}));
+    EXPECT_EQ(byAdmin("SORT " + key + " BY nosort LIMIT 9 1"), "*0\r\n");
+  }
+}
+
+TEST_F(Sort, RefusesAWeightThatIsOutOfRange) {
+  byAdmin("RPUSH huge 1e999\nRPUSH endless inf 1");
+  EXPECT_THAT(byAdmin("SORT huge"), StartsWith("-ERR One or more scores"));
+  EXPECT_EQ(byAdmin("SORT endless"), inResp({"1", "inf"}));
+}
+
 TEST_F(Sort, IsAReadWithoutStore) {
   byAdmin("RPUSH l 2 1");
   const std::uint64_t entries = server.entries;

@@ -84,8 +84,9 @@ void ItemWriter::flush() {
 
 void ItemWriter::check(const Sent& command, const RespReply& reply) const {
   if (!reply.isError()) return;
-  throw Failure(fmt::format("{} refuses {} for the {}: \"{}\".", remote_.address(), command.verb,
-                            describeKey(database_, command.key), reply.text));
+  throw Failure(fmt::format("{} refuses {} for the {}: \"{}\".{}", remote_.address(), command.verb,
+                            describeKey(database_, command.key), reply.text,
+                            command.verb == "HPEXPIREAT" ? " TTLs of fields need Redis 7.4." : ""));
 }
 
 // Not in the pipeline: after a refusal, the next keys would reach the wrong database.
