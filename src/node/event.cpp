@@ -46,6 +46,7 @@ constexpr auto labels = std::to_array<Label>({
     {"storeCopied", "start"},
     {"storeNotCopied", "start"},
     {"priorityTransfer", "election"},
+    {"leasesWithheld", "start"},
 });
 static_assert(labels.size() == std::variant_size_v<Event>);
 
@@ -196,6 +197,11 @@ std::string say(const StoreNotCopied& it) {
 std::string say(const FunctionIgnored& it) {
   return words("The state machine has no public `", it.expected, "`, but something similar, which ",
                "the runtime does not call. If it should, declare it that way.");
+}
+std::string say(const LeasesWithheld& it) {
+  return words("This member grants no leases while ", it.option,
+               " keeps a rollback open, so reads ",
+               "may still need a round trip. Remove that setting once the upgrade is final.");
 }
 std::string say(const AlarmRaised& it) { return it.cause; }
 std::string say(const AlarmCleared& it) { return std::string(labelOf(it.code).allClear); }

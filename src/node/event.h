@@ -187,17 +187,24 @@ struct PriorityTransfer {
   std::uint32_t priority = 0;  // its priority
 };
 
+// The member has lease reads, but grants no lease, since its held version keeps a rollback open.
+struct LeasesWithheld {
+  std::string option = {};  // the name of the option that holds the version
+};
+
 }  // namespace event
 
 // Any event. A later release may add types at the end, so give a visitor a default case.
-using Event = std::variant<
-    event::Started, event::Stopped, event::AwaitingAdmission, event::ConfigurationCommitted,
-    event::LeaderElected, event::SnapshotSaved, event::SnapshotFetchStarted, event::SnapshotLoaded,
-    event::DiskFailed, event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
-    event::DialFailed, event::StrangerDisconnected, event::PeerRefused, event::AcceptFailed,
-    event::StateDiverged, event::EntrySkipped, event::StatesAgree, event::VersionRaised,
-    event::TimeSet, event::AlarmRaised, event::AlarmCleared, event::MemberReplaced,
-    event::FunctionIgnored, event::StoreCopied, event::StoreNotCopied, event::PriorityTransfer>;
+using Event =
+    std::variant<event::Started, event::Stopped, event::AwaitingAdmission,
+                 event::ConfigurationCommitted, event::LeaderElected, event::SnapshotSaved,
+                 event::SnapshotFetchStarted, event::SnapshotLoaded, event::DiskFailed,
+                 event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
+                 event::DialFailed, event::StrangerDisconnected, event::PeerRefused,
+                 event::AcceptFailed, event::StateDiverged, event::EntrySkipped, event::StatesAgree,
+                 event::VersionRaised, event::TimeSet, event::AlarmRaised, event::AlarmCleared,
+                 event::MemberReplaced, event::FunctionIgnored, event::StoreCopied,
+                 event::StoreNotCopied, event::PriorityTransfer, event::LeasesWithheld>;
 
 // The event in English, as Options::log gets it.
 std::string sentenceOf(const Event& event);

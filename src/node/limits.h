@@ -175,7 +175,7 @@ constexpr int timeoutsBetweenDigests = 10;
 constexpr int timeoutsToGatherDigests = 2;       // then a difference without a majority is reported
 constexpr int timeoutsUntilDivergedStands = 10;  // without a leader
 constexpr int timeoutsUntilRaiseRetry = 3;
-// In milliseconds, so the clock overtakes it in about a minute. See beginSessionAfter().
+// How far a session that is ahead of the clock moves on, in ms. See beginSessionAfter().
 constexpr std::uint64_t maxSessionStep = 1 << 16;
 constexpr int timeoutsUntilSetTimeRetry = 3;
 constexpr int timeoutsUntilRoomAgain = 3;     // after the log has met a full disk

@@ -121,8 +121,9 @@ struct Options {
   // reject each other.
   std::uint64_t fingerprint = 0;
   // Lets the leader confirm reads by a lease, which saves a round trip. Set it on all members.
-  // Reads stay linearizable only if the clocks' rates differ by at most 10 %, and the failover
-  // after a crash takes `electionTimeout` longer. A member with `maxVersion` grants no lease.
+  // Reads stay linearizable only if the clocks' rates differ by at most 10 %: a paused virtual
+  // machine can stop its clock. The failover after a crash takes `electionTimeout` longer.
+  // A member with `maxVersion` grants no lease.
   bool leaseReads = false;
   // A leader hands over to a voter with a higher priority, once that is healthy and has caught up.
   // Any voter can still win an election. A transfer() overrules priorities until the next one, or

@@ -73,13 +73,23 @@ void PendingProposals::onApplied(std::uint64_t sequence, std::vector<std::string
 }
 
 void PendingProposals::onReplacedBySnapshot(std::uint64_t sequence) {
+  failSentUpTo(sequence, {Error::Code::ReplyLost,
+                          "The command was applied, but its reply is lost: this member was behind, "
+                          "and got a snapshot in place of that entry."});
+}
+
+void PendingProposals::onNewSession() {
+  failSentUpTo(lastSequence_,
+               {Error::Code::Timeout,
+                "The command may have been applied. The cluster knows a start of this "
+                "member with a later clock, so the member has begun a new session."});
+}
+
+void PendingProposals::failSentUpTo(std::uint64_t sequence, const Reason& why) {
   while (!batches_.empty() && batches_.front().sequence <= sequence) {
     const SentBatch batch = takeFirst();
     for (const PendingProposal& call : batch.calls) {
-      if (!call.done) continue;
-      call.done(unknown(Error::Code::ReplyLost,
-                        "The command was applied, but its reply is lost: this member was behind, "
-                        "and got a snapshot in place of that entry."));
+      if (call.done) call.done(unknown(why.code, why.text));
     }
   }
 }

@@ -36,6 +36,8 @@ class PendingProposals {
   void onApplied(std::uint64_t sequence, std::vector<std::string>& replies);
   // A snapshot has replaced the entries of the batches up to this one.
   void onReplacedBySnapshot(std::uint64_t sequence);
+  // Fails the sent batches, since the new session would not know them as duplicates.
+  void onNewSession();
   // Fails the calls whose deadline is `now` or earlier.
   void expire(Time now, const Reason& why);
   Time nextDeadline() const { return nextDeadline_; }
@@ -54,6 +56,7 @@ class PendingProposals {
   };
   void formBatch();
   SentBatch takeFirst();
+  void failSentUpTo(std::uint64_t sequence, const Reason& why);
 
   std::uint32_t commandsPerEntry_;
   const Budgets& budgets_;

@@ -35,7 +35,10 @@ Lease::Lease(Host& host, const Settings& settings, Roster& roster, const Server&
       server_(server),
       links_(links),
       inheritedUntil_(host.now() + promiseOf(roster.promiseMicros)),
-      promisedUntil_(inheritedUntil_) {}
+      promisedUntil_(inheritedUntil_) {
+  if (settings.leaseReads && microsecondsToPromise(host, settings) == 0)
+    host.report(event::LeasesWithheld{std::string(settings.names.maxVersion)});
+}
 
 void Lease::tick() {
   if (host_.now() >= inheritedUntil_)

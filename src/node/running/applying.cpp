@@ -73,10 +73,7 @@ void RunningNode::onSnapshotLoaded() {
 // since the log may hold further sessions, whose replies must not pass for this member's own.
 void RunningNode::beginSessionAfter(std::uint64_t incarnation) {
   roster_.starts = incarnation + 1 + random_.below(maxSessionStep);
-  calls_.proposals.expire(Time::max(),
-                          {Error::Code::Timeout,
-                           "The cluster knows a start of this member with a later clock, so it "
-                           "has begun a new session."});
+  calls_.proposals.onNewSession();
 }
 
 }  // namespace raft::node

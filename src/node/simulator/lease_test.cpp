@@ -70,6 +70,8 @@ TEST_F(Leases, AMemberThatMayRollBackPromisesNothing) {
     EXPECT_FALSE(hasEarlierFormat(*member));
     timeline.run(1s);
     EXPECT_TRUE(hasEarlierFormat(*member));
+    EXPECT_EQ(timeline.story().contains(member->name() + " reports: This member grants no leases"),
+              member == &held);
   }
   EXPECT_GE(timeToRead(leader()), 60ms);
 }

@@ -2,12 +2,16 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 namespace raft::node::simulator {
 
 // The reads end, since the last checks of a run need idle members. They come one at a time, so
 // that a small budget has room for the clients.
-void LocalReadJudge::beforeStart(SimulatedMember& member) { keepReading(member, 30); }
+void LocalReadJudge::beforeStart(SimulatedMember& member) {
+  isLeader_[&member] = false;
+  keepReading(member, 30);
+}
 
 void LocalReadJudge::keepReading(SimulatedMember& member, int left) {
   if (left == 0) return;
@@ -16,7 +20,10 @@ void LocalReadJudge::keepReading(SimulatedMember& member, int left) {
 }
 
 void LocalReadJudge::stepped(const SimulatedMember& member, const Effects&, const Server& server) {
-  if (member.isChecked && server.isLeader() && server.commitIndex > committedAt(Time::max()))
+  // The step that commits a leader's removal also deposes it.
+  const bool wasLeader = std::exchange(isLeader_[&member], server.isLeader());
+  if (member.isChecked && (wasLeader || server.isLeader()) &&
+      server.commitIndex > committedAt(Time::max()))
     commits_[timeline_.now()] = server.commitIndex;
 }
 

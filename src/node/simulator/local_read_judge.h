@@ -25,7 +25,8 @@ class LocalReadJudge final : public Judge {
 
   Cluster& cluster_;
   Timeline& timeline_ = cluster_.timeline;
-  std::map<Time, Index> commits_ = {};  // when the highest commit index has risen
+  std::map<const SimulatedMember*, bool> isLeader_ = {};  // after its last step
+  std::map<Time, Index> commits_ = {};                    // when the highest commit index has risen
 };
 
 }  // namespace raft::node::simulator

@@ -147,7 +147,8 @@ void Operator::recoverCopy(bool stopsOriginal) {
   wait(4s);  // until a bootstrap is over
   const auto followsFirst = [first = all[0]->member.status()](const Volume* it) {
     const Status own = it->member.status();
-    return own.leader && own.cluster == first.cluster;
+    // Two members and their copies are four volumes, but have no quorum without the original.
+    return own.leader && own.cluster == first.cluster && own.members.size() >= 3;
   };
   if (!std::ranges::all_of(all, followsFirst)) return;
   const Copy& copy = takeCopy(*all[0]);

@@ -128,6 +128,13 @@ HistoryScan::Joints HistoryScan::checkJoints(const std::vector<RestorePoint>& po
   return joints;
 }
 
+bool HistoryScan::isRepeated(std::uint64_t segment) const {
+  const auto later =
+      std::ranges::upper_bound(generations_, segment, {}, &wal::Generation::firstSegment);
+  return later != generations_.begin() && later != generations_.end() &&
+         later[-1].base == later->base && later[-1].segments.back().number >= segment;
+}
+
 // A start copies the log. Many starts must not push the history off the disk.
 void HistoryScan::removeRepeated(std::uint64_t logSegment) {
   const auto log = std::ranges::find(generations_, logSegment, &wal::Generation::firstSegment);

@@ -39,6 +39,9 @@ class HistoryScan {
   // It has no parts if there is no restore point.
   wal::Result<HistoryFiles> run(const Request& request);
   void onDamaged(Index snapshot) { useless_.insert(snapshot); }
+  // Whether the last run has found a later copy of that segment's log, as a start makes one. A
+  // power cut may have torn the original, whose removal loses nothing.
+  bool isRepeated(std::uint64_t segment) const;
 
  private:
   // Whether the log leads up to each of these entries. Nothing: that is not known yet.

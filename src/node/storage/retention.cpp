@@ -59,11 +59,15 @@ void Retention::onLoss(const HistoryLoss& loss) const {
 // After a failure, the scrub finds the file again.
 void Retention::onSegmentDamaged(std::uint64_t segment) {
   if (!isOn() || segment >= log_.firstSegment()) return;
-  onLoss({HistoryLoss::Cause::Damage, log_.durableSnapshot()});
-  const auto work = [this, segment] {
+  const auto remove = [this, segment] {
     std::ignore = removeObsolete(folder_, {.uselessSegments = {segment}});
   };
-  host_.run(Worker::Transfer, work, [this] { scanAt_ = {}; });
+  const auto isRepeated = std::make_shared<bool>();
+  const auto look = [this, segment, isRepeated] { *isRepeated = scan_.isRepeated(segment); };
+  host_.run(Worker::Transfer, look, [this, remove, isRepeated] {
+    if (!*isRepeated) onLoss({HistoryLoss::Cause::Damage, log_.durableSnapshot()});
+    host_.run(Worker::Transfer, remove, [this] { scanAt_ = {}; });
+  });
 }
 
 void Retention::onSnapshotDamaged(Index snapshot) {

@@ -170,7 +170,8 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
       timeFlag("election-timeout", member.electionTimeout, {minElectionTimeout, maxElectionTimeout},
                "Minimum election timeout"),
       switchFlag("lease-reads", member.leaseReads,
-                 "Save a round trip per read; trusts the clocks' rates, and delays failover"),
+                 "Save a round trip per read, but delay failover. A read can be stale if a clock "
+                 "slows or stops, as in a paused VM"),
       sizeFlag("snapshot-after", member.snapshotAfterBytes, {kib, tib},
                "Log size that triggers a snapshot, or the last snapshot's size if larger"),
       timeFlag("history", all.history, {Duration(), hours(8760)},
