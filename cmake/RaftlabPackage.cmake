@@ -24,7 +24,10 @@ set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 if(TARGET raftlab-server)
   set(CPACK_DEBIAN_PACKAGE_DEPENDS ca-certificates) # for rediss:// without --tls-ca
-  set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA "${PROJECT_SOURCE_DIR}/cmake/systemd/conffiles")
+  set(control "${PROJECT_SOURCE_DIR}/cmake/systemd")
+  configure_file("${control}/postinst" "${PROJECT_BINARY_DIR}/postrm" COPYONLY)
+  set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA
+      "${control}/conffiles" "${control}/postinst" "${PROJECT_BINARY_DIR}/postrm")
 endif()
 # What find_package(raftlab) needs is the compiler's alone; its component `hunt` needs these,
 # and `runtime` needs OpenSSL. `raftlab lab` opens a browser with xdg-utils. redis-tools has

@@ -47,9 +47,9 @@ class Unit(WatchedTest):
         for zone, eve in (("Europe/Helsinki", "03-30"), ("Europe/Berlin", "03-30"),
                           ("Pacific/Chatham", "09-27"), ("America/Santiago", "09-07")):
             shown = analyze("calendar", "--iterations=3", f"--base-time=2030-{eve} 12:00 UTC",
-                            f"{values('OnCalendar', TIMER)[0]} {zone}").stdout
-            times = [datetime.datetime.fromisoformat(each) for each in
-                     (f"2030-{eve} 12:00:00", *re.findall(r"(2030\S+ \S+) UTC", shown))]
+                            *(f"{each} {zone}" for each in values("OnCalendar", TIMER))).stdout
+            times = sorted(map(datetime.datetime.fromisoformat, (
+                f"2030-{eve} 12:00:00", *re.findall(r"(2030\S+ \S+) UTC", shown))))[:4]
             self.assertEqual(len(times), 4, shown)
             for before, after in zip(times, times[1:]):
                 self.assertLessEqual(after - before, datetime.timedelta(hours=24), shown)

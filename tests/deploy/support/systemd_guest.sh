@@ -80,6 +80,21 @@ mv /var/lib/raftlab/* "$(mktemp -d)"
 raftlab-server restore --data /var/lib/raftlab --retire-old-cluster /var/lib/raftlab-backups/*
 cycle
 
+: A static user keeps its files and their mode, and a wrapper may start the program.
+systemctl stop raftlab
+mkdir /run/systemd/system/raftlab.service.d
+printf '%s\n' '[Service]' User=daemon ExecStart= \
+  "ExecStart=sh -c 'raftlab-server serve --settings $settings --data \${STATE_DIRECTORY}; exit'" \
+  >/run/systemd/system/raftlab.service.d/own.conf
+systemctl daemon-reload
+chmod 750 /var/lib/raftlab
+systemctl start raftlab
+systemctl stop raftlab
+[ "$(stat -c %U:%a /var/lib/raftlab)" = daemon:750 ]
+rm -r /run/systemd/system/raftlab.service.d
+systemctl daemon-reload
+systemctl start raftlab
+
 : The timer, without its random delay.
 printf '[Timer]\nRandomizedDelaySec=0\nAccuracySec=1s\n' \
   >>/usr/lib/systemd/system/raftlab-backup.timer

@@ -114,7 +114,7 @@ class Operator(ServerTest):
     def systemctl(self, verb, host):
         if verb in ("stop", "disable", "restart") and host in self.units:
             self.end(self.units.pop(host), signal.SIGTERM)
-        if verb in ("stop", "disable", "daemon-reload"):
+        if verb in ("stop", "disable"):
             return
         self.assertIn(verb, ("start", "enable", "restart"))
         run = self.units[host] = self.launch(host)
