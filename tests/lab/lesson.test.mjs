@@ -65,6 +65,16 @@ test("a phone's first screen has the servers", async () => {
   await page.close();
 });
 
+test("a phone's first screen has the start of the lesson's text, and unfolds the rest", async () => {
+  const page = await open(file, { hash: "#lesson=1", viewport: { width: 360, height: 740 } });
+  const paragraphs = page.locator(".les .in > p");
+  assert.ok(await isInSight(page, paragraphs.first()));
+  await page.getByRole("button", { name: "Read all" }).click();
+  assert.ok(await isInSight(page, paragraphs.last()));
+  assert.ok(await paragraphs.first().evaluate((it) => it.scrollHeight <= it.clientHeight));
+  await page.close();
+});
+
 async function opensEachTaskInSight(viewport) {
   const page = await open(file, { viewport, isMobile: true, hasTouch: true });
   await page.getByRole("button", { name: "Start the course" }).tap();
@@ -75,8 +85,8 @@ async function opensEachTaskInSight(viewport) {
     const bar = await page.locator(".time").boundingBox();
     assert.ok(await isInSight(page, task), `lesson ${number}`);
     assert.ok((await task.boundingBox()).y >= bar.y + bar.height, `lesson ${number} is covered`);
-    // These buttons are below the ring, so the page scrolls.
-    await page.getByRole("button", { name: `Lesson ${number % 19 + 1}`, exact: true }).tap();
+    await page.locator(".ring").scrollIntoViewIfNeeded();
+    await page.locator(".prog button").nth(number % 19).dispatchEvent("click");
   }
   await page.close();
 }

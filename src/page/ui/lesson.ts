@@ -47,8 +47,12 @@ export class LessonPanel implements Part {
   private readonly buttons = el("div", { className: "row" });
   private readonly job = el("div", { className: "job" },
     el("h3", {}, "Your task"), this.wanted, this.status, this.buttons);
+  /** A phone has room for the first lines alone, if the ring is to stay in sight. */
+  private readonly unfold: HTMLElement = el("button", { type: "button",
+    className: "btn sm unfold", "aria-expanded": "false",
+    on: { click: () => this.toggleText() } }, "Read all");
   readonly element = el("section", { className: "panel les", "aria-label": "Lesson" },
-    el("div", { className: "ph" }, this.heading, el("span", { className: "sp" }),
+    el("div", { className: "ph" }, this.heading, el("span", { className: "sp" }), this.unfold,
       el("button", { type: "button", className: "btn sm quiet",
         on: { click: () => this.acts.showAll() } }, "All lessons")),
     this.body, this.job);
@@ -95,6 +99,12 @@ export class LessonPanel implements Part {
     if (hadFocus && !this.element.contains(document.activeElement)) {
       this.body.focus({ preventScroll: true });
     }
+  }
+
+  private toggleText(): void {
+    const isWhole = this.body.classList.toggle("whole");
+    attribute(this.unfold, "aria-expanded", String(isWhole));
+    text(this.unfold, isWhole ? "Fold" : "Read all");
   }
 
   private draw(task: Task, outcome: Outcome, deadEnd?: DeadEnd | null): void {
