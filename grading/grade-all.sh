@@ -18,8 +18,8 @@ programs_in() {
 mains_of() {
   only=$(programs_in "$1" '*.py')
   [ "$(programs_in "$1" '*.py' | wc -l)" -eq 1 ] || only=
-  programs_in "$1" my_raft.sh
   programs_in "$1" my_raft.py
+  programs_in "$1" my_raft.sh
   [ ! -f "$only" ] || grep -l raftlab "$only"
   for skeleton in my_raft.js my_raft.cpp my_raft.go MyRaft.java; do programs_in "$1" $skeleton; done
   if grep -rqs --include='*.go' '^func Make(' "$1/"; then echo "$1/."; fi
