@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(raftlab VERSION 0.16.0 LANGUAGES CXX
+project(raftlab VERSION 0.17.0 LANGUAGES CXX
         DESCRIPTION "Raft that can be watched, broken, checked and built on")
 
 option(RAFTLAB_BUILD_PROGRAM

@@ -11,7 +11,7 @@ import sys
 import tempfile
 import unittest
 
-from support import manual
+from support import manual, programs
 from support.marks import SLOW, mark
 from support.programs import ROOT
 from support.skips import need
@@ -47,7 +47,7 @@ class Layout(unittest.TestCase):
     def test_each_page_is_in_the_navigation_once(self):
         self.assertCountEqual(pages_in(NAVIGATION), [
             *(str(page.relative_to(DOCS)) for page in DOCS.rglob("*.md")),
-            "README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"])
+            "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"])
 
     def test_the_guides_are_short(self):
         guides = pages_in(NAVIGATION.split("- Guides:")[1].split("- Reference:")[0])
@@ -109,7 +109,8 @@ class Site(unittest.TestCase):
     def test_headings_have_the_anchors_of_github(self):
         for file in DOCS.rglob("*.md"):
             page = str(file.relative_to(DOCS).with_suffix(""))
-            self.assertFalse(anchors(page) - self.ids[f"{page.replace('README', 'index')}.html"])
+            place = "contents" if page == "README" else page.replace("README", "index")
+            self.assertFalse(anchors(page) - self.ids[f"{place}.html"])
 
     def test_each_table_and_fence_is_rendered(self):
         self.assertFalse([page for page, text in self.pages.items() if re.search(
@@ -119,6 +120,20 @@ class Site(unittest.TestCase):
         self.assertFalse([it for it in pathlib.Path(self.folder).rglob("*") if it.is_symlink()])
         places = re.compile(rf"{re.escape(str(ROOT))}/(docs|src|tools)|{re.escape(self.folder)}")
         self.assertFalse([name for name, text in self.files.items() if places.search(text)])
+
+    def test_a_command_of_root_does_not_look_like_output(self):
+        self.assertRegex(self.pages["server/undoing.html"],
+                         r'"gp">db1# </span>raftlab export .*\n +--tls-ca [^<]*\n<span class="go">')
+        self.assertFalse([page for page, text in self.pages.items()
+                          if re.search(r'"go">[\w,]+# ', text)])
+
+    def test_the_includes_of_the_api_compile(self):
+        lines = {html.unescape(line) for page, text in self.pages.items() if page.startswith("api/")
+                 for line in re.findall(r"#include &lt;.*?&gt;", re.sub("<.*?>", "", text))}
+        self.assertIn("#include <raftlab/runtime/replica.h>", lines)
+        subprocess.run([programs.compiler(), "-std=c++23", "-fsyntax-only", "-xc++", "-", "-I",
+                        programs.build / "include"],
+                       input="\n".join(sorted(lines)), text=True, check=True)
 
     def test_the_api_has_the_comments_of_the_headers(self):
         header = (ROOT / "src/runtime/options.h").read_text("utf-8")

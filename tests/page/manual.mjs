@@ -7,6 +7,7 @@ import { readFile } from "node:fs";
 import { createServer } from "node:http";
 import { extname, join } from "node:path";
 import { after, test } from "node:test";
+import { searches } from "./searches.mjs";
 import { folder, open } from "./support.mjs";
 
 if (["mkdocs", "doxygen"].some((program) => spawnSync(program, ["--version"]).error)) {
@@ -60,6 +61,31 @@ test("the search finds guides, flags, commands, metrics, events and C++ names", 
   await result(page, "Replica.html#").click();
   await page.waitForURL(`${site}api/**`);
   await picture(page, "found");
+  await page.close();
+});
+
+test("the words of readers find a fitting page among the first three", async () => {
+  const page = await visit("server/clients.html");
+  const box = page.getByRole("textbox", { name: "Search" });
+  const search = async (query, answer) => {
+    await box.fill(query);
+    await box.press("End");
+    await page.locator(".md-search-result__meta").getByText(answer).waitFor({ state: "attached" });
+  };
+  for (const [query, fitting] of Object.entries(searches)) {
+    await search("", "Type to start");
+    await search(query, "matching");
+    await fitting.map((path) => result(page, `${prefix}${path}.html`)).reduce((a, b) => a.or(b))
+      .first().waitFor().catch(() => assert.fail(`“${query}” finds none of ${fitting}`));
+  }
+  await page.close();
+});
+
+test("a phone shows each remedy of troubleshooting", async () => {
+  const page = await visit("server/troubleshooting.html", { viewport: phone });
+  const edges = await page.locator("td:last-child")
+    .evaluateAll((cells) => cells.map((cell) => cell.getBoundingClientRect().right));
+  assert.ok(edges.length > 50 && Math.max(...edges) <= phone.width);
   await page.close();
 });
 

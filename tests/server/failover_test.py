@@ -141,6 +141,14 @@ class Sentinel(ClientsTest):
 
 
 @mark(tier=THOROUGH)
+class Timeouts(ClientsTest):
+    lines = Sentinel.lines
+
+    def test_the_clients_leave_a_member_that_hangs(self):
+        self.survive(paused)
+
+
+@mark(tier=THOROUGH)
 class SentinelWithoutPassword(ClientsTest):
     password = None
     lines = Sentinel.lines

@@ -18,11 +18,14 @@ from collections.abc import Iterator
 from xml.etree import ElementTree
 
 from headers import INSTALLED, ROOT, for_doxygen
+from markup import finished
 
 HERE = pathlib.Path(__file__).resolve().parent
 TOP_PAGES = ("README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md")
 # Each row of their tables is a search result.
 LISTS = [f"generated/{name}.md" for name in ("flags", "commands", "metrics", "events", "errors")]
+LISTS += ["server/troubleshooting.md"]
+KEYWORDS = HERE / "keywords.txt"
 FRAME = (HERE / "frame.html").read_text("utf-8")
 FRAME_END = "</main></body></html>\n"
 Entry = dict[str, str]  # of the search index
@@ -43,7 +46,7 @@ def entry(location: str, title: str, text: str) -> Entry:
 
 def place_of(file: pathlib.Path) -> str:
     """Where a file or a directory of the repository is among mkdocs's input."""
-    path = file.relative_to(ROOT).as_posix()
+    path = file.relative_to(ROOT).as_posix().replace("docs/README.md", "docs/contents.md")
     if path in TOP_PAGES or path.startswith("docs/") and file.is_file():
         return path.removeprefix("docs/")
     return f"source/{path}.html".replace("/.", "/_")  # web servers hide names with a leading dot
@@ -85,7 +88,7 @@ class Stage:
 
     def add_api(self, work: pathlib.Path) -> None:
         for header in INSTALLED:
-            write(work / "include" / header, for_doxygen(header))
+            write(work / "include/raftlab" / header, for_doxygen(header))
         write(work / "header.html", FRAME.replace("$root", "..").replace(
             "$style", '<link rel="stylesheet" href="doxygen.css">') + '<div id="top">')
         write(work / "footer.html", FRAME_END)
@@ -150,7 +153,7 @@ class Stage:
             if line.startswith("#"):
                 heading = line.lstrip("# ")
             elif row := re.fullmatch(r"\| `(.+?)` \| (.*) \|", line):
-                name = row[1].split()[0] if row[1].startswith("-") else row[1]
+                name = row[1].split()[0] if row[1].startswith("-") else row[1].replace("`", "")
                 anchor = slug(f"{heading} {name}")
                 meaning = max(row[2].split(" | "), key=len).split("<br>")[0].replace("`", "")
                 self.entries.append(entry(f"{place.removesuffix('.md')}.html#{anchor}", name,
@@ -162,13 +165,25 @@ class Stage:
 def api_entries(compound: ElementTree.Element) -> Iterator[Entry]:
     """A class or namespace of doxygen's tag file, and the first overload of each member."""
     page, scope = compound.findtext("filename"), compound.findtext("name", "")
+    # In a title, the namespaces would match common words, such as "node" and "check".
+    title = re.sub(r"^([a-z]\w*(::|$))+", "", scope)
     for anchor in ("", "#top"):  # the theme takes a page's first section for its title
-        yield entry(f"api/{page}{anchor}", html.escape(scope), f"C++ {compound.get('kind')}")
+        yield entry(f"api/{page}{anchor}", html.escape(title or "C++ namespace"),
+                    f"C++ {compound.get('kind')} {scope}")
     members = {it.findtext("name", ""): it for it in reversed(compound.findall("member"))}
     for name, member in members.items():
         if name.isidentifier() and member.findtext("anchorfile") == page:
-            yield entry(f"api/{page}#{member.findtext('anchor')}", html.escape(f"{scope}::{name}"),
+            yield entry(f"api/{page}#{member.findtext('anchor')}",
+                        html.escape(f"{title}::{name}".removeprefix("::")),
                         f"{member.findtext('type', '')} {name}{member.findtext('arglist', '')}")
+
+
+def add_keywords(entries: list[dict[str, object]]) -> None:
+    places = {it["location"]: it for it in entries}
+    for place, words in re.findall(r"(?m)^(\w\S*): (.*)", KEYWORDS.read_text("utf-8")):
+        if place not in places:
+            sys.exit(f"{KEYWORDS} names {place}, which the site lacks: correct that line.")
+        places[place]["tags"] = words.split()
 
 
 def build(work: pathlib.Path, has_lab: bool) -> pathlib.Path:
@@ -183,11 +198,14 @@ def build(work: pathlib.Path, has_lab: bool) -> pathlib.Path:
         stage.add_page(page)
     subprocess.run(["mkdocs", "build", "--strict"], cwd=work, check=True,
                    env=os.environ | {"HAS_LAB": str(has_lab)})
+    for page in work.glob("site/**/*.html"):
+        write(page, finished(page.read_text("utf-8")))
     index_file = work / "site/search/search_index.json"
     index = json.loads(index_file.read_text("utf-8"))
     # These two pages name hundreds of tests, which would bury the results from the manual.
     index["docs"] = [it for it in index["docs"] if not re.match(
         r"generated/(mutants|paper-map)\.html#", it["location"])] + stage.entries
+    add_keywords(index["docs"])
     write(index_file, json.dumps(index))
     return work / "site"
 

@@ -62,6 +62,7 @@ nav:
           - server/undoing.md
   - Reference:
       - General:
+          - contents.md  # docs/README.md, whose name the home page has
           - generated/flags.md
           - glossary.md
           - reference/installing.md

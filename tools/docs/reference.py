@@ -1,4 +1,4 @@
-"""Writes the reference pages of docs/generated/ from the programs and their sources.
+"""Writes docs/README.md and the reference pages of docs/generated/ from the programs and their sources.
 
 usage: reference.py BUILD     the folder with raftlab and raftlab-server
 """
@@ -227,7 +227,8 @@ def errors() -> Blocks:
 
 def api() -> Blocks:
     yield "# C++ API"
-    yield ("These headers are installed, and their comments state the contracts. Begin with "
+    yield ("These headers are installed below `raftlab/`, and their comments state the contracts. "
+           "Begin with "
            "[`runtime/replica.h`](../../src/runtime/replica.h) for [the runtime](../runtime.md), "
            "or with [`raft/server.h`](../../src/raft/server.h) to "
            "[embed the core](../embedding.md).")
@@ -239,13 +240,31 @@ def api() -> Blocks:
             for header in headers))
 
 
+def contents() -> Blocks:
+    """The navigation of the site, for those who read in the repository."""
+    def link(page: str) -> str:
+        page = page if (ROOT / "docs" / page).exists() else f"../{page}"
+        title = (ROOT / "docs" / page).read_text("utf-8").partition("\n")[0]
+        return f"[{title.removeprefix('# ')}]({page})"
+
+    yield "# Contents"
+    yield "A guide leads through one task. The reference has the details."
+    navigation = (ROOT / "tools/docs/mkdocs.yml").read_text("utf-8")
+    navigation = navigation.split("README.md\n")[1].split("      - Addresses that earlier")[0]
+    for indent, heading, below in re.findall(r"( +)- (.*):\n((?:.*\.md.*\n)*)", navigation):
+        yield f"{'##' if len(indent) == 2 else '###'} {heading}"
+        if below:
+            yield "\n".join(f"- {link(page)}" for page in re.findall(r"- (\S+\.md)\n", below))
+
+
 def pages(build: pathlib.Path) -> dict[pathlib.Path, str]:
     note = "`./dev reference` writes this page from the source."
     made = {"flags": flags(build), "commands": commands(build), "metrics": metrics(build),
             "events": events(), "errors": errors(), "api": api()}
-    return {ROOT / f"docs/generated/{name}.md":
+    files = {f"generated/{name}": blocks for name, blocks in made.items()} | {"README": contents()}
+    return {ROOT / f"docs/{name}.md":
             "\n\n".join([next(blocks), f"<!-- {note} -->", *blocks]) + "\n"
-            for name, blocks in made.items()}
+            for name, blocks in files.items()}
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 apiVersion: v2
 name: raftlab
 description: A linearizable store for Redis clients, replicated by Raft
-version: 0.16.0
-appVersion: 0.16.0
+version: 0.17.0
+appVersion: 0.17.0
