@@ -84,21 +84,24 @@ void Evictor::discountCache() {
 }
 
 void Evictor::evict(std::uint64_t extraKeys) {
-  for (std::uint64_t count = 0; needsEviction(data_, ownLimits_); ++count) {
+  for (std::uint64_t count = 0; needsEviction(data_, ownLimits_);) {
     const std::uint64_t bytes = data_.countedBytes(request_.version);
-    if (bytes <= bytesBefore_ && extraKeys-- == 0) return;
+    const bool isExtra = bytes <= bytesBefore_;
+    if (isExtra && extraKeys == 0) return;
     const std::uint64_t excess = bytes - memoryLimitOf(data_, ownLimits_);
     const bool mayWait = excess <= memoryOverdraftFactor * ownLimits_.requestBytes;
     if (mayWait && count >= maxEvictionsPerCommand) return;
-    freeOneKey();
-    request_.work += workPerEviction;
+    const std::uint64_t freed = freeNext();
+    count += freed;
+    if (isExtra) extraKeys -= std::min(extraKeys, freed);
+    request_.work += freed * workPerEviction;
   }
 }
 
 // An expired key of any database goes before a live one.
-void Evictor::freeOneKey() {
+std::uint64_t Evictor::freeNext() {
   for (Keyspace& keys : data_.databasesInUse()) {
-    if (keys.nextDeadline() < keys.now()) return void(keys.expireFirst());
+    if (keys.nextDeadline() < keys.now()) return keys.expireFirst();
   }
   const Candidate victim = chooseVictim();
   Keyspace& keys = data_.open(victim.database);
@@ -106,6 +109,7 @@ void Evictor::freeOneKey() {
   keys.erase(key, Change::Cause::Store);
   keys.notify(EventClass::Evicted, "evicted", key);
   if (request_.observer != nullptr) request_.observer->onEvicted();
+  return 1;
 }
 
 Evictor::Candidate Evictor::chooseVictim() {

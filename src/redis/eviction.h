@@ -43,7 +43,8 @@ class Evictor {
   };
 
   void discountCache();
-  void freeOneKey();
+  // Frees one key, or some expired fields of one. Returns how many.
+  std::uint64_t freeNext();
   Candidate chooseVictim();
   Candidate sampleOldest();
   Candidate sampleOldestIn(DatabaseIndex database);

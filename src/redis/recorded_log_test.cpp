@@ -10,6 +10,7 @@
 
 #include "machine/replicated.h"
 #include "raft/wire.h"
+#include "redis/acl/logout.h"
 #include "redis/keyspace/keyspace_test_support.h"
 #include "redis/request.h"
 #include "redis/store.h"
@@ -74,7 +75,7 @@ void notePipeline(RequestReader& request, std::string_view answer, Seen& seen) {
   for (Args args = request.next(); !args.empty(); args = request.next()) {
     if (answer.empty()) return void(++seen.cutPipelines);
     const std::string_view reply = takeReply(answer);
-    if (parking::isOwnCommand(args, seen.version)) {
+    if (parking::isOwnCommand(args, seen.version) || acl::isLogout(args, seen.version)) {
       seen.noteToMember(reply);
       seen.deniedPops += reply.starts_with("-NOPERM") ? 1 : 0;
       continue;
@@ -227,6 +228,15 @@ TEST(RecordedLog, OfVersion5GivesTheRepliesTheMessagesAndTheStateOfItsRelease) {
   EXPECT_GT(seen.onFullDisks, 0U);
   EXPECT_EQ(seen.deniedPops, 5U);
   EXPECT_GT(seen.withUserAndAddress, 0U);
+}
+
+TEST(RecordedLog, OfVersion6GivesTheRepliesTheMessagesAndTheStateOfItsRelease) {
+  const Seen seen = expectAsRecorded(6, 0x4a7a6adb35a68bc9);
+  EXPECT_EQ(seen.toMember, 0xd11eb185f58b067bU)
+      << "A message, a notification or a parked pop differs.";
+  expectEveryCommand(seen);
+  EXPECT_GT(seen.onFullDisks, 0U);
+  EXPECT_EQ(seen.deniedPops, 5U);
 }
 
 }  // namespace

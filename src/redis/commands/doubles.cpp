@@ -58,7 +58,7 @@ std::optional<Rounded> parse(std::string_view text) {
   return number;
 }
 
-std::string_view trimmed(std::string_view word) {
+std::string_view numberIn(std::string_view word) {
   word = word.substr(0, word.find('\0'));
   if (word.empty()) return "0";
   return word.substr(std::min(word.find_first_not_of(" \t\n\v\f\r"), word.size()));
@@ -74,13 +74,13 @@ std::optional<double> parseDouble(std::string_view word) {
 }
 
 std::optional<double> parseLenientDouble(std::string_view word) {
-  const auto number = doubles::parse(doubles::trimmed(word));
+  const auto number = doubles::parse(doubles::numberIn(word));
   if (!number) return std::nullopt;
   return number->value;
 }
 
 std::optional<double> parseSortWeight(std::string_view word) {
-  return parseDouble(doubles::trimmed(word));
+  return parseDouble(doubles::numberIn(word));
 }
 
 std::string_view formatNumber(double number, std::array<char, 40>& buffer) {

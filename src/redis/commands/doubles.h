@@ -16,7 +16,7 @@ std::optional<double> parseDouble(std::string_view word);
 // Redis is more lenient with the end of a range: it may have blanks before it, it ends at a zero
 // byte, an empty one is 0, and it may become infinite or zero.
 std::optional<double> parseLenientDouble(std::string_view word);
-// As lenient, but for a number that is out of range.
+// The same, but it refuses a number that is out of range.
 std::optional<double> parseSortWeight(std::string_view word);
 
 // Formats a number as Redis does: an integer in full, others with the fewest digits that

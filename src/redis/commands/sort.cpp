@@ -217,9 +217,15 @@ void sortAndStore(const WriteCall& call) {
   notify(call, EventClass::List, "sortstore", key);
 }
 
-// Each word may add a lookup for each element.
+// Each word may add a lookup for each element. The weights of BY can have any size, while the
+// limit on replies bounds the values of GET.
 std::uint64_t bytesOfSort(Args args, const Keyspace& keys) {
-  return 4 * args.size() * bytesOfFirstKey(args, keys);
+  const Parsed<Options> options = parseOptions(args);
+  const Item* item = keys.find(args[1]);
+  if (!options || item == nullptr) return 0;
+  if (options->by && !options->keepsOrder) return maxShortReadVisitedBytes + 1;
+  const bool isPage = options->keepsOrder && item->type() != ValueType::Set && options->count >= 0;
+  return 4 * args.size() * bytesOfElements(keys, args[1], isPage ? options->count : INT64_MAX);
 }
 
 constexpr auto rows = std::to_array<CommandSpec>({

@@ -9,7 +9,7 @@ import time
 from server.agreement.families import FAMILIES, PUBSUB, STRINGS
 from server.agreement.generator import FUTURE, Generator, split
 from server.agreement.keys import KEYS
-from server.store_log import users, version_3, version_4, version_5
+from server.store_log import users, version_3, version_4, version_5, version_6
 from server.store_log.tables import (ON_SAMPLES, PRICED, RARE_COMMANDS, SAMPLE_KEYS, SAMPLES,
                                      SCRIPTS, SHEBANGS, WAKINGS)
 from support.process import until
@@ -223,11 +223,13 @@ def with_waiting_clients(*connections):
 
 def while_the_time_is_ahead(first, _):
     first.transaction(["FLUSHALL"], ["SELECT", 5], *SAMPLES, ["EXPIRE", "h", 9999],
+                      ["HEXPIRE", "h", 999, "FIELDS", 1, "m1"],
                       ["XADD", "x", "*", "f", "v"], ["XGROUP", "CREATECONSUMER", "x", "g", "d"])
 
 
 def set_the_time_back(first, _):
-    look = split("TIME | PTTL h | XINFO STREAM x FULL | XINFO CONSUMERS x g | XADD x * f v")
+    look = split("TIME | PTTL h | XINFO STREAM x FULL | XINFO CONSUMERS x g | XADD x * f v |"
+                 "HPTTL h FIELDS 1 m1")
     first.client.call("SELECT", 5)
     before = first.pipeline(*look)
     first.client.call("RAFT", "SETTIME")
@@ -323,6 +325,7 @@ def leave_a_state(*connections):
                       ["RPUSH", "long", *range(900)])
     version_5.drop_a_script(first)
     version_4.leave_a_state(first)
+    version_6.leave_a_state(first)
     users.leave_a_state(first)
     stall_a_pop(first, "'rpush', 'jobs'", "BLPOP jobs 0")
 
@@ -333,6 +336,7 @@ PHASES = [
     (["--max-version", 2], under_version_2),
     (["--max-version", 3], under_version_3),
     (["--max-version", 4], version_5.under_version_4),
+    (["--max-version", 5], version_6.call_unknown_commands),
     ([], version_5.with_keys_of_version_4),
     (["--script-instructions", PRICE_LIMIT], with_few_instructions),
     ([], with_each_family),
@@ -345,6 +349,7 @@ PHASES = [
      version_5.with_small_limits),
     ([], version_5.with_scripts),
     ([], users.with_users),
+    ([], version_6.with_its_commands),
     ([], version_3.with_a_full_disk),
     ([], users.with_a_full_disk),
 ]
