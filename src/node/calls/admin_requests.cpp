@@ -93,8 +93,8 @@ AdminRequests::Outcome AdminRequests::advancePromote(AdminRequest& request, cons
   if (!request.hasBegun && !view.health.usable().contains(request.id)) {
     request.obstacle = "Only a healthy member can get a vote." + whyNotCounted(view, {request.id});
   } else if (forwarder) {
-    request.hasBegun = true;
-    if (view.standbys.contains(request.id)) forwarder->submit(machine::PromoteStandby{request.id});
+    request.hasBegun |= !view.standbys.contains(request.id) ||
+                        forwarder->submit(machine::PromoteStandby{request.id});
   }
   return std::nullopt;
 }

@@ -9,7 +9,7 @@
 // - An append takes effect at most once, and never if it is answered as not done.
 // - A member stops, or refuses its directory, only if the operator has given it a cause.
 //
-// The exemptions are those of docs/server/operating.md, "Limits of detection". Each proves its
+// The exemptions are those of docs/reference/operations.md, "Limits of detection". Each proves its
 // premise from what the operator did, mostly by the ledger.
 #pragma once
 #include <cstdint>
