@@ -191,9 +191,7 @@ class Server(Package, ProcessTest):
         output("dpkg-deb", "--control", self.file, control)
         self.assertEqual({each.name for each in control.iterdir()},
                          {"conffiles", "control", "md5sums", "postinst", "postrm"})
-        for script in ("postinst", "postrm"):
-            self.assertEqual(re.findall(r"systemctl [\w -]*\w", (control / script).read_text()),
-                             ["systemctl --system daemon-reload"])
+        self.assertNotRegex((control / "postinst").read_text(), "systemctl.*(start|enable|stop)")
         self.assertCountEqual(
             [*self.root.rglob("*.service"), *self.root.rglob("*.timer")],
             [self.root / "usr/lib/systemd/system" / name

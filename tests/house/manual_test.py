@@ -49,6 +49,10 @@ class Layout(unittest.TestCase):
             *(str(page.relative_to(DOCS)) for page in DOCS.rglob("*.md")),
             "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"])
 
+    def test_the_contents_list_each_page_of_the_navigation(self):
+        self.assertEqual(re.findall(r"\]\((?:\.\./)?(.*)\)", manual.page("README")),
+                         pages_in(NAVIGATION.split("- Addresses that")[0])[1:])
+
     def test_the_guides_are_short(self):
         guides = pages_in(NAVIGATION.split("- Guides:")[1].split("- Reference:")[0])
         words = {page: len((DOCS / page).read_text("utf-8").split()) for page in guides}

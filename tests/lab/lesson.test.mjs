@@ -65,7 +65,7 @@ test("a phone's first screen has the servers", async () => {
   await page.close();
 });
 
-test("a phone's first screen has the start of the lesson's text, and unfolds the rest", async () => {
+test("a phone's first screen has the lesson's first lines, and unfolds the rest", async () => {
   const page = await open(file, { hash: "#lesson=1", viewport: { width: 360, height: 740 } });
   const paragraphs = page.locator(".les .in > p");
   assert.ok(await isInSight(page, paragraphs.first()));
@@ -78,6 +78,7 @@ test("a phone's first screen has the start of the lesson's text, and unfolds the
 async function opensEachTaskInSight(viewport) {
   const page = await open(file, { viewport, isMobile: true, hasTouch: true });
   await page.getByRole("button", { name: "Start the course" }).tap();
+  if (viewport.width < 720) await page.getByRole("button", { name: "Read all" }).tap();
   for (let number = 1; number <= 19; ++number) {
     await lessonOf(page).getByText(`Lesson ${number} of`).waitFor();
     await drawn(page);
@@ -86,7 +87,7 @@ async function opensEachTaskInSight(viewport) {
     assert.ok(await isInSight(page, task), `lesson ${number}`);
     assert.ok((await task.boundingBox()).y >= bar.y + bar.height, `lesson ${number} is covered`);
     await page.locator(".ring").scrollIntoViewIfNeeded();
-    await page.locator(".prog button").nth(number % 19).dispatchEvent("click");
+    await page.getByRole("button", { name: `Lesson ${number % 19 + 1}`, exact: true }).tap();
   }
   await page.close();
 }

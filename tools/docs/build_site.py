@@ -184,6 +184,9 @@ def add_keywords(entries: list[dict[str, object]]) -> None:
         if place not in places:
             sys.exit(f"{KEYWORDS} names {place}, which the site lacks: correct that line.")
         places[place]["tags"] = words.split()
+    for each in entries:
+        if str(each["location"]).startswith("api/"):
+            each["tags"] = ["0api"]  # for theme/main.html; no query begins like it
 
 
 def build(work: pathlib.Path, has_lab: bool) -> pathlib.Path:

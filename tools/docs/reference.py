@@ -1,4 +1,4 @@
-"""Writes docs/README.md and the reference pages of docs/generated/ from the programs and their sources.
+"""Writes docs/README.md and the pages of docs/generated/ from the programs and their sources.
 
 usage: reference.py BUILD     the folder with raftlab and raftlab-server
 """
@@ -250,7 +250,7 @@ def contents() -> Blocks:
     yield "# Contents"
     yield "A guide leads through one task. The reference has the details."
     navigation = (ROOT / "tools/docs/mkdocs.yml").read_text("utf-8")
-    navigation = navigation.split("README.md\n")[1].split("      - Addresses that earlier")[0]
+    navigation = navigation[navigation.index("  - Guides:"):navigation.index("- Addresses that")]
     for indent, heading, below in re.findall(r"( +)- (.*):\n((?:.*\.md.*\n)*)", navigation):
         yield f"{'##' if len(indent) == 2 else '###'} {heading}"
         if below:
