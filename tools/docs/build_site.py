@@ -28,6 +28,14 @@ LISTS += ["server/troubleshooting.md"]
 KEYWORDS = HERE / "keywords.txt"
 FRAME = (HERE / "frame.html").read_text("utf-8")
 FRAME_END = "</main></body></html>\n"
+# lunr merges two nodes of its word graph if this text is equal. Its own text has no separators, so
+# digits make it ambiguous. The graph then has words that the index lacks, and a search throws.
+LUNR_FIX = """
+lunr.TokenSet.prototype.toString = function () {
+  return this._str ?? JSON.stringify(
+    [this.final, Object.keys(this.edges).sort().map((label) => [label, this.edges[label].id])]);
+};
+"""
 Entry = dict[str, str]  # of the search index
 
 
@@ -203,6 +211,8 @@ def build(work: pathlib.Path, has_lab: bool) -> pathlib.Path:
                    env=os.environ | {"HAS_LAB": str(has_lab)})
     for page in work.glob("site/**/*.html"):
         write(page, finished(page.read_text("utf-8")))
+    for worker in work.glob("site/assets/javascripts/workers/search*.js"):
+        write(worker, worker.read_text("utf-8") + LUNR_FIX)
     index_file = work / "site/search/search_index.json"
     index = json.loads(index_file.read_text("utf-8"))
     # These two pages name hundreds of tests, which would bury the results from the manual.
