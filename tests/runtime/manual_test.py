@@ -100,7 +100,7 @@ class Database(Terminals):
                 source.executescript(line)
 
     def test_the_reader_moves_one_in_kills_a_member_and_restores_a_backup(self):
-        text = self.section("database", "Replicate a database")
+        text = self.section("database", "Replicate a database, such as SQLite")
         for command in manual.commands(next(manual.parts(text)))[0]:
             name, *arguments = shlex.split(command.text)
             if name == "sqlite3":
