@@ -28,7 +28,7 @@ const store = await GlideClient.createClient({ addresses: [{ host: "127.0.0.1", 
 def as_named_user(code):
     """Puts the user's name beside each password."""
     for pattern, name in (('(?="password":)', '"username": "app", '),
-                          (r"(?<!quote\()(?=\bpassword[:,])", 'username: "app", '),
+                          (r"(?<!quote\()(?<!: )(?=\bpassword[:,])", 'username: "app", '),
                           ("(?=sentinelPassword)", 'sentinelUsername: "app", '),
                           (r"(?<=\? \{ )(?=password )", 'username: "app", '),
                           ('(?<=//)(?=:secret)|(?<=login = ")', "app")):
