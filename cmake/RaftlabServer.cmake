@@ -56,12 +56,11 @@ raftlab_floor(torment COLD LINKS serve runtime node linear text raft posix
               TEST_LINKS redis wal machine check trace PACKAGES fmt nlohmann_json)
 
 add_executable(raftlab-server src/server_cli/main.cpp)
-target_link_libraries(raftlab-server PRIVATE raftlab_torment raftlab_serve)
+# The linker keeps the first copy of a template, and serve/ is optimised more.
+target_link_libraries(raftlab-server PRIVATE raftlab_serve raftlab_torment)
 raftlab_link_package(raftlab-server CLI11)
 raftlab_warnings(raftlab-server)
-# These take long to compile, and their tests mostly wait.
-raftlab_cold(raftlab_serve "" -O0)
-raftlab_cold(raftlab-server -O1 -O0)
+raftlab_cold(raftlab-server -O1 "")
 
 # Tests of these floors include their internal headers, so the packages are public.
 target_include_directories(
