@@ -96,7 +96,10 @@ for submission in submissions/*; do
   mv "$copy"/failure.* "$results" 2>/dev/null
   rm -rf "$copy"
   [ -s "$report" ] || echo '{"verdict":"no result","points":0}' >"$report"
-  case $name in *.py | *.js | *.cpp | *.go | *.java) name=${name%.*} ;; esac
+  case $name in
+    *.py) name=${name%.*} ;;
+    *.js | *.cpp | *.go | *.java) [ -d "$submission" ] || name=${name%.*} ;;
+  esac
   # Optional parts are extra credit, so that announcing one never lowers a student's percentage.
   jq -r --arg name "$name" '
     ([.tests[]? | select(.part == "challenge" or .part == "paper")] | length) as $required

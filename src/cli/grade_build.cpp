@@ -31,7 +31,8 @@ bool hasGoSource(const fs::path& directory) {
 }
 
 std::optional<Recipe> recipeFor(const fs::path& directory) {
-  const std::string copy = R"(cp -R "$2/." .; cp -RPf "$1/." .; chmod -R u+w .; )";
+  const std::string copy =
+      R"(cp -RPf "$1/." .; chmod -R u+w .; find . -xtype l -delete; cp -Rn "$2/." . || true; )";
   std::error_code error;
   for (const char* language : {"python", "javascript", "cpp", "go", "java"}) {
     const Kit kit = kitOf(language);
@@ -45,13 +46,34 @@ std::optional<Recipe> recipeFor(const fs::path& directory) {
   return Recipe{"mit", R"(sh "$2/build.sh" "$1")", {"./program"}, true};
 }
 
+// Empty if the directory can be copied to `work`.
+std::string whyNotCopied(const fs::path& directory, const fs::path& work) {
+  const fs::path from = fs::canonical(directory);
+  if (*fs::canonical(work).lexically_relative(from).begin() != "..")
+    return "contains the temporary directory";
+  std::uint64_t files = 0;
+  std::uint64_t bytes = 0;
+  std::error_code error;
+  const auto options = fs::directory_options::skip_permission_denied;
+  for (fs::recursive_directory_iterator each(from, options, error), end; each != end;
+       each.increment(error)) {
+    if (fs::is_regular_file(each->symlink_status(error))) bytes += each->file_size(error);
+    if (++files > 100'000 || bytes > (2ULL << 30)) return "has more than 2 GiB or 100,000 files";
+  }
+  return {};
+}
+
+// If memory runs out, the kernel should kill the submission, and not the grader.
+constexpr std::string_view dieFirst = "echo 1000 2>/dev/null >/proc/self/oom_score_adj;";
+
 // The build is one step of a program, so it has that user, and ends with the grader. A compiler's
 // first errors matter most.
 std::string scriptFor(const Recipe& recipe, bool isOtherUser) {
-  return fmt::format(R"(read -r line; cd "$0" || exit; {}
+  return fmt::format(R"(read -r line; cd "$0" || exit; {} {}
 (set -e; {}) </dev/null >.build.out 2>.build.err
 [ $? = 0 ] || {{ cat .build.err .build.out | head -n 19 >&2; exit 1; }}
 {} echo '{{"type":"done"}}')",
+                     dieFirst,
                      isOtherUser ? R"(export HOME="$0" GOCACHE="$0/.cache" GOPATH="$0/.go";)" : "",
                      recipe.build, recipe.isLab ? "cat .build.out;" : "");
 }
@@ -77,6 +99,12 @@ Built buildDirectory(const fs::path& directory, const grade::TempFolder& scratch
   }
   const fs::path work = scratch.folderOf("work");
   const fs::path support = scratch.folderOf("support");
+  if (const std::string why = recipe->isLab ? "" : whyNotCopied(directory, work); !why.empty()) {
+    return {grade::Finding{
+        .rule = "protocol",
+        .sentence = fmt::format("{} {}, so the grader cannot copy it.", shown, why),
+        .advice = "Give your program a directory of its own, or name its command after --."}};
+  }
   if (!recipe->support.empty()) copySupport(recipe->support, support);
   constexpr std::chrono::minutes longest(10);
   grade::Program builder({"sh", "-c", scriptFor(*recipe, grader.user.has_value()), work,
@@ -90,9 +118,14 @@ Built buildDirectory(const fs::path& directory, const grade::TempFolder& scratch
         .sentence = "The build of " + shown + (hasEnded ? " failed." : " did not finish in time."),
         .stderrTail = error->stderrTail}};
   }
-  if (recipe->isLab)
-    return {.command = {work / recipe->run[0]}, .isLab = true, .remarks = answer.printed};
-  Built built = {.command = {"sh", "-c", R"(cd "$0" && exec "$@")", work}};
+  if (recipe->isLab) {
+    return {
+        .command = {"sh", "-c", fmt::format(R"({} exec "$0")", dieFirst), work / recipe->run[0]},
+        .isLab = true,
+        .remarks = answer.printed};
+  }
+  Built built = {
+      .command = {"sh", "-c", fmt::format(R"({} cd "$0" && exec "$@")", dieFirst), work}};
   built.command.insert(built.command.end(), recipe->run.begin(), recipe->run.end());
   return built;
 }

@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <filesystem>
+#include <sstream>
 #include <system_error>
 
 #include <unistd.h>
@@ -68,12 +70,25 @@ grade::Options graderOptions(const Options& options, Progress& progress) {
   return out;
 }
 
+// A program in PATH goes first, since its source directory often has its name.
+bool namesDirectory(const std::vector<std::string>& command) {
+  std::error_code error;
+  if (command.size() != 1 || !std::filesystem::is_directory(command[0], error)) return false;
+  const char* path = std::getenv("PATH");
+  if (command[0].contains('/') || path == nullptr) return true;
+  std::istringstream folders(path);
+  for (std::string each; std::getline(folders, each, ':');) {
+    if (std::filesystem::is_regular_file(std::filesystem::path(each) / command[0], error))
+      return false;
+  }
+  return true;
+}
+
 // If the program is a directory, it builds that first, and sets `remarks`.
 grade::Replayed buildAndRun(grade::Options grader, const std::optional<std::string>& replayed,
                             Progress& progress, std::vector<std::string>& remarks) {
   std::optional<grade::TempFolder> scratch;
-  std::error_code isMissing;
-  if (grader.command.size() == 1 && std::filesystem::is_directory(grader.command[0], isMissing)) {
+  if (namesDirectory(grader.command)) {
     grade::Options builder = grader;
     builder.stop = [&] {
       progress.say("building; the first time, that may take a minute");
