@@ -33,6 +33,7 @@ class Mutants(Cli):
                      if not re.search("_raft|_test", each.name)]
         # The core comes last, so that the linker keeps the optimised copy of an inline function.
         self.call(0, compiler(), "-o", "mutant", *build.glob("CMakeFiles/raftlab.dir/**/*.o"),
+                  *build.glob("CMakeFiles/raftlab_solution.dir/**/*.o"),
                   "-Wl,--start-group", *libraries, "-Wl,--end-group", "core.o", "-lyaml-cpp",
                   "-lfmt", "-lz", "-ledit")
 

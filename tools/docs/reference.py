@@ -236,7 +236,7 @@ def api() -> Blocks:
         yield f"## {folder}/"
         yield table(("Header", "Contents"), (
             (f"[`{header}`](../../src/{header})",
-             re.split(r"(?<=\.) ", sentence(commented(source(header))[0][1]))[0])
+             re.split(r"(?<=\.) (?!\d)", sentence(commented(source(header))[0][1]))[0])
             for header in headers))
 
 
