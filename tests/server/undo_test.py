@@ -2,7 +2,7 @@
 
 import shutil
 
-from server.support.rescue import files_of, inspected, run
+from server.support.rescue import files_of, inspected, logged, run
 from server.support.servers import PATIENT
 from server.support.transfer import TransferTest, fill, pipeline, url
 from server.support.volumes import VolumeTest
@@ -90,6 +90,18 @@ class Restore(UndoTest, VolumeTest):
             for member in cluster:
                 member.kill()
             flags = ("--old-cluster", inspected(first.data)[1]["cluster"])
+
+    def test_a_drill_without_a_list_spares_a_cluster_that_dials_it(self):
+        first, *others = self.lost_cluster()
+        for member in others:
+            member.start()
+        self.assertEqual(others[0].call("INCR", "n"), 4)
+        shutil.rmtree(first.data)
+        self.expect(self.restore(first, "--retire-old-cluster"), 0)
+        first.command[first.command.index("--bootstrap") + 1] = first.peer
+        self.assertEqual(first.start().call("GET", "n"), "3")
+        logged(first, "counts as a copy")
+        self.assertEqual([each.call("INCR", "n") for each in others], [5, 6])
 
     def test_at_a_new_address_it_finds_the_old_hosts_of_its_list(self):
         _, old, _ = self.lost_cluster()

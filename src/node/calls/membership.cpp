@@ -31,7 +31,7 @@ bool isCatchingUpByLog(const Server& server, ServerId learner) {
 // Another learner would stop at the first entry of that version, or at a standby's, and leave a
 // dead voter.
 bool knowsVersionInForce(const ClusterView& view, ServerId learner) {
-  if (!view.standbys.empty() && !view.links.speaks(learner, standbyProtocol)) return false;
+  if (view.hasHadStandbys && !view.links.speaks(learner, standbyProtocol)) return false;
   const std::optional<VersionReport> versions = view.links.versionsOf(learner);
   return versions && versions->known >= view.roster.version;
 }
@@ -140,7 +140,7 @@ std::optional<machine::Payload> nextRegistration(const ClusterView& view) {
       return isStandby ? machine::Payload(machine::AddStandby{addition}) : addition;
     }
     const std::optional<ServerId> former = formerSelfOf(view, newcomer);
-    if (former && view.standbys.contains(*former) && !isStandby) continue;  // it would get a vote
+    if (former && view.standbys.contains(*former) != isStandby) continue;  // a vote is at stake
     if (former && mayReconfigure(view) && whyIndispensable(view, *former).empty())
       return machine::BeginRemoval{*former};
   }

@@ -28,6 +28,7 @@ struct ClusterView {
   const ClusterHealth& health;
   const OptionNames& names;
   MachineVersion versionWithStandbys;
+  bool hasHadStandbys;
 };
 
 // A sentence about each of these members, which do not count. A space precedes each.

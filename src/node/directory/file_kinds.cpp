@@ -24,9 +24,12 @@ constexpr auto rows = std::to_array<FileRules>({
     {Retired, "retired-NUMBER", AtStart, true,
      "entries for followers or a rewind; not read at startup",
      "when a checkpoint replaces a segment",
-     "when no follower or history needs it, when it is corrupt, and at a recovery"},
+     "when no follower or history needs it, when it is corrupt, for lack of space, and at a "
+     "recovery"},
     {Snapshot, "snapshot-NUMBER", AtStart, true, "the state after that entry",
-     "when one is saved or fetched", "when no log, follower or history needs it"},
+     "when one is saved or fetched",
+     "when no log, follower or history needs it; one of the history also when it is corrupt or "
+     "thinned out, for lack of space, and at a recovery"},
     {Reserve, "reserve", ByWriter, false, "space reserved for a full disk", "after a start",
      "never, but copies may omit it"},
     {Lock, "lock", ByWriter, false, "a running member locks it", "at a start",
@@ -37,7 +40,7 @@ constexpr auto rows = std::to_array<FileRules>({
      "when a peer with a host name connects", "never, but it is safe to delete"},
     {Predecessors, "predecessors", AtStart, true,
      "the members of the clusters that this one retires or spares",
-     "at a recovery or restore that retires them, or from a peer", "never"},
+     "at a recovery or restore that retires them, or from a peer", "if that recovery fails"},
     {StoreCopy, "store-copy-NUMBER", AtStart, false, "a backup of what the store had before",
      "before a store that may have other data is used; at most 8", "when you delete it"},
     {Unconfirmed, "unconfirmed", OnRemoval, true,
@@ -53,7 +56,7 @@ constexpr auto rows = std::to_array<FileRules>({
     {Initial, "initial-VERSION-HASH", ByWriter, true, "identifies the initial state",
      "at the first start of each version of a class in memory", "when you delete it"},
     {StoreFailed, "store-syncing", ByWriter, true, "marks a store that may have lost writes",
-     "when `sync` fails or hangs, or a write of that store throws",
+     "when `sync` fails or hangs, or `commit` or `load` throws; a running `sync` has it as `.tmp`",
      "after the next successful `sync`"},
     {StoreSeeded, "store-seeded", OnChange, true, "marks a log that began on a store with data",
      "when `hasData()` is true at a new member that does not pass that data on",
@@ -66,7 +69,7 @@ constexpr auto rows = std::to_array<FileRules>({
      "before each `load`"},
     {StoreFirst, "store-first-NUMBER", OnChange, true, "identifies the store's first state",
      "before the first commit, unless `save` fails or varies, or `sync` makes it needless",
-     "when you delete it"},
+     "when the member begins again on another store"},
 });
 
 std::string_view fixedPartOf(const FileRules& rules) {

@@ -133,11 +133,10 @@ void Bootstrapper::watchOwnAddress() {
                   *holder, " at another member; this one then joins by itself (", names.manual,
                   ", \"Replace a member\").")
           : words("This member is empty, and ", taken,
-                  "It replaces that member as soon as the others have a majority; a standby, only "
-                  "if this one has ",
+                  "It replaces that member as soon as the others have a majority: a standby with ",
                   names.standby,
-                  ", too. If a majority "
-                  "has lost its data, or all others are being removed, run ",
+                  ", a voter without. If a majority has lost its data, or all others are being "
+                  "removed, run ",
                   names.recover, " at a survivor (", names.manual, ")."));
 }
 

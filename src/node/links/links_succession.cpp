@@ -1,6 +1,7 @@
 // Carries the packets by which a recovered cluster retires the old one (members/succession.h).
 #include <algorithm>
 
+#include "node/limits.h"
 #include "node/links/links.h"
 #include "node/words.h"
 
@@ -12,9 +13,12 @@ void Links::onOtherCluster(const Hello& hello, Link& link) {
   const std::string& dialled = link.dialledAddress;
   if (!dialled.empty()) {
     succession_.onAnswer(dialled, hello, contacts_.addresses().size());
-  } else if (hello.version >= quorumProtocol && isRecoveredCluster(hello.cluster) &&
-             callbacks_.hasQuorum()) {
-    append(link, QuorumNotice{roster_.cluster});
+  } else {
+    for (const std::string& address : succession_.onCall(hello))
+      open(address, Handshake::Role::Prober);
+    if (hello.version >= quorumProtocol && isRecoveredCluster(hello.cluster) &&
+        callbacks_.hasQuorum())
+      append(link, QuorumNotice{roster_.cluster});
   }
   for (const RetireNotice& notice : succession_.noticesFor(hello, dialled))
     append(dialled.empty() ? link : openCourier(dialled), notice);
@@ -28,10 +32,12 @@ Links::Link& Links::openCourier(const std::string& address) {
   return courier;
 }
 
-// The look is the first round of probes.
+// The look is the first round of probes. After a restore, it includes a round of the old members.
 void Links::continueLook() {
   if (!succession_.awaitsAnswers() || probeAt_ == Time()) return;
-  if (std::ranges::any_of(links_, [](const auto& each) { return each.second.isProbe(); })) {
+  const Time calledBy = startedAt_ + (timeoutsBetweenProbes + 1) * settings_.electionTimeout;
+  if ((succession_.awaitsCallers() && host_.now() < calledBy) ||
+      std::ranges::any_of(links_, [](const auto& each) { return each.second.isProbe(); })) {
     probeAt_ = host_.now() + settings_.electionTimeout;
   } else {
     succession_.endLook();

@@ -82,6 +82,27 @@ Succession::Succession(Host& host, const Directory& directory, const Roster& ros
     stage_ = Stage::Asking;
 }
 
+bool Succession::awaitsCallers() const {
+  return awaitsAnswers() && std::ranges::any_of(predecessors_.members, [](const Predecessor& each) {
+           return isOfBackup(each) && !isSpared(each);
+         });
+}
+
+std::vector<std::string> Succession::onCall(const Hello& hello) {
+  if (!awaitsCallers() ||
+      std::ranges::count(predecessors_.members, hello.cluster, &Predecessor::cluster) == 0)
+    return {};
+  std::vector<std::string> unasked;
+  const auto note = [&](const MemberRecord& each) {
+    if (isRemoved(each) || each.id == ServerId{0} || !isPrintableAddress(each.address)) return;
+    const bool isNew = named_.size() < ServerSet::maxServers && named_.insert(each.address).second;
+    if (isNew && each.address != roster_.self.address) unasked.push_back(each.address);
+  };
+  note(hello.from);
+  std::ranges::for_each(hello.members, note);
+  return unasked;
+}
+
 bool Succession::spares(std::uint64_t cluster) const {
   return std::ranges::any_of(predecessors_.members, [&](const Predecessor& each) {
     return each.cluster == cluster && isSpared(each);
@@ -109,7 +130,8 @@ void Succession::endLook() {
 void Succession::onAnswer(const std::string& address, const Hello& hello, std::size_t listedPeers) {
   std::uint32_t size = 0;
   for (const Predecessor& each : predecessors_.members) {
-    if (each.cluster == hello.cluster) size += isOfBackup(each) ? listedPeers + 1 : 1;
+    if (each.cluster == hello.cluster)
+      size += isOfBackup(each) ? std::max(listedPeers + 1, named_.size()) : 1;
   }
   if (size == 0 || hello.version >= quorumProtocol || !ServerSet::canHold(hello.from.id)) return;
   ServerSet& found = answering_[hello.cluster];

@@ -7,8 +7,9 @@
 // which strangers lack, and prove a password. A cluster in which the recovered member still runs
 // knows a copy, too, and never obeys it.
 //
-// A backup names no members. So a restored successor looks only at its listed addresses, and its
-// notice names the identity of a member that dials it. Without one, it needs a password.
+// A backup names no members. So a restored successor looks at its listed addresses, and waits for
+// the old members to dial it. Its notice names the identity of a member that dials it. Without one,
+// it needs a password.
 #pragma once
 #include <algorithm>
 #include <map>
@@ -40,6 +41,9 @@ class Succession {
   // These are for a member of the successor. While it is looking, it must not stand for election.
   bool isLooking() const { return stage_ != Stage::Settled; }
   bool awaitsAnswers() const { return stage_ == Stage::Asking; }
+  bool awaitsCallers() const;
+  // Notes who has dialled it, and whom that one names. Returns the new addresses to ask.
+  std::vector<std::string> onCall(const Hello& hello);
   bool isCopy() const { return std::ranges::any_of(predecessors_.members, isSpared); }
   bool spares(std::uint64_t cluster) const;
   // What it has heard at an address that it has dialled.
@@ -74,6 +78,7 @@ class Succession {
   Predecessors predecessors_;
   Stage stage_ = Stage::Settled;
   std::map<std::uint64_t, ServerSet> answering_ = {};  // of an earlier release, by cluster
+  std::set<std::string> named_ = {};                   // the old members, according to callers
   bool needsSave_ = false;
   std::set<std::string> copies_ = {};  // the names of their files
 };

@@ -74,8 +74,8 @@ Mark markOfNewCluster(const Survivor& survivor, const std::vector<std::string>& 
 }
 
 // The old member cannot start after this commit, so the later steps get their room before it.
-wal::Result<> commitStore(wal::Folder& folder, Survivor& survivor, const Mark& mark,
-                          Rollback& rollback) {
+wal::Result<> commitSurvivor(wal::Folder& folder, Survivor& survivor, const Mark& mark,
+                             Rollback& rollback) {
   const auto room = holdRoom(folder, "room-for-state", survivor.copyBytes + 2 * smallFileBytes);
   if (!room) return std::unexpected(room.error());
   rollback.isSafe = [state = survivor.state, before = survivor.state.storedMark()] {
@@ -83,7 +83,7 @@ wal::Result<> commitStore(wal::Folder& folder, Survivor& survivor, const Mark& m
     machine::failureOf([&] { isSame = state.storedMark() == before; });
     return isSame;
   };
-  recordIfThrows(folder, survivor.state.machine(), [&] { survivor.state.commit(mark); });
+  commitStore(folder, survivor.state, mark);
   rollback.dismiss();
   return {};
 }
@@ -153,7 +153,7 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
   auto room = holdRoom(folder, "room-for-member", smallFileBytes);
   if (!room) return std::unexpected(room.error());
   if (result && marksFirst) result = writeRosterFile(folder, marked);
-  if (result && commitsFirst) result = commitStore(folder, survivor, mark, rollback);
+  if (result && commitsFirst) result = commitSurvivor(folder, survivor, mark, rollback);
   if (result) result = saveSurvivor(folder, survivor, mark);
   if (result && !marksFirst) result = writeRosterFile(folder, marked);
   if (result && survivor.damage) result = setDamageAside(folder, survivor, mark.index, rollback);

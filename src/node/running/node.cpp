@@ -60,6 +60,7 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
       roster_(std::move(recovered.roster)),
       table_(recovered.state.members()),
       standbys_(recovered.state.standbys()),
+      hasHadStandbys_(recovered.state.hasHadStandbys()),
       durable_(recovered.log.state()),
       links_(host, folder,
              Succession(host, atStart_, roster_, std::move(recovered.predecessors),
@@ -90,8 +91,6 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
                                       Index index) { calls_.reads.onResponse(requestId, index); },
            .confirmByLease = [this] { return elections_.lease.confirmRead(); }}) {
   onVersionInForce(applier_.lastApplied());
-  const std::chrono::milliseconds session(roster_.starts);
-  if (session > host.wallTime() + std::chrono::seconds(1)) beginSessionAfter(roster_.starts);
   // The machine's commit may have overtaken the member file. Known addresses may be later ones.
   if (applier_.keepsState()) mergeTable(roster_, table_, knownIdsOf(roster_));
   roster_.self.id != ServerId{0} ? startServer() : host_.report(event::AwaitingAdmission{});
@@ -215,6 +214,7 @@ void RunningNode::onTableChanged() {
   if (table_ != applier_.state().members()) retryMembershipAt_ = {};
   table_ = applier_.state().members();
   standbys_ = applier_.state().standbys();
+  hasHadStandbys_ = applier_.state().hasHadStandbys();
   mergeTable(roster_, table_, links_.connected());
 }
 

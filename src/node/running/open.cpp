@@ -12,6 +12,7 @@
 #include "node/state/resume.h"
 #include "node/state/store_copy.h"
 #include "node/state/store_files.h"
+#include "raft/random.h"
 #include "wal/format.h"
 
 namespace raft::node {
@@ -139,9 +140,19 @@ wal::Result<> syncKeptFiles(wal::Folder& folder, Index snapshot) {
   return {};
 }
 
+// With a mere count, a restored folder would repeat a session, and take its replies for its own.
+// The clock prevents that, or chance if the clock has gone back.
+std::uint64_t nextSession(const Recovered& it, Duration wallTime, std::uint64_t seed) {
+  const std::uint64_t now = std::max(wallTime, Duration()) / std::chrono::milliseconds(1);
+  const std::uint64_t last =
+      std::max(it.roster.starts, it.state.lastBatchOf(it.roster.self.id).incarnation);
+  const bool hasGoneBack = last > now + 1000;
+  return std::max(last, now) + 1 + (hasGoneBack ? hashWith(seed, last) % maxSessionStep : 0);
+}
+
 // What was read may have come from the page cache, so it is written again before the member relies
 // on it. Until then, the disk may still name an older snapshot.
-wal::Result<> persistStart(Recovered& recovered, Duration wallTime, bool keepsHistory) {
+wal::Result<> persistStart(Recovered& recovered, std::uint64_t session, bool keepsHistory) {
   wal::Folder& folder = *recovered.logFolder;
   Roster& roster = recovered.roster;
   // Their room may be all that the disk has.
@@ -153,9 +164,7 @@ wal::Result<> persistStart(Recovered& recovered, Duration wallTime, bool keepsHi
   if (result && recovered.hasNewAddress) result = recovered.directory.setMarker(FileKind::Moved);
   if (result) result = recovered.log.reopen();
   if (result) result = syncKeptFiles(folder, snapshot);
-  // With a mere count, a restored folder would repeat a session, and take its replies for its own.
-  const auto milliseconds = std::max(wallTime, Duration()) / std::chrono::milliseconds(1);
-  roster.starts = std::max<std::uint64_t>(roster.starts, milliseconds) + 1;
+  roster.starts = session;
   if (result) result = writeRosterFile(folder, {roster});
   if (!result) return result;
   return removeObsolete(
@@ -163,20 +172,20 @@ wal::Result<> persistStart(Recovered& recovered, Duration wallTime, bool keepsHi
 }
 
 // On a full disk, the history gives way as far as needed.
-wal::Result<> persistStart(Recovered& recovered, Host& host) {
+wal::Result<> persistStart(Recovered& recovered, Host& host, std::uint64_t session) {
   const bool keepsHistory = host.serviceSettings.history != Duration();
   const std::uint64_t identity = recovered.roster.self.identity;
   const Index snapshot = recovered.log.state().snapshot.lastIncludedIndex;
   if (!keepsHistory && hasHistory(recovered.directory, identity, snapshot))
     host.serviceSettings.onHistoryLost({HistoryLoss::Cause::SwitchedOff, snapshot});
   for (Index reported = 0;;) {
-    wal::Result<> result = persistStart(recovered, host.wallTime(), keepsHistory);
+    wal::Result<> result = persistStart(recovered, session, keepsHistory);
     if (result || result.error().code != wal::Error::Code::DiskFull) return result;
     const std::optional<Index> kept = removeOldestHistory(*recovered.logFolder, identity);
     if (!kept) return result;
     if (keepsHistory && std::exchange(reported, *kept) != *kept)
       host.serviceSettings.onHistoryLost({HistoryLoss::Cause::NoRoom, *kept});
-    if (*kept >= snapshot) return persistStart(recovered, host.wallTime(), false);
+    if (*kept >= snapshot) return persistStart(recovered, session, false);
   }
 }
 
@@ -214,7 +223,8 @@ Result<std::unique_ptr<Node>> Node::open(const Settings& settings, std::uint64_t
   if (const Result<> resumed = resumeStore(settings, host, *recovered); !resumed)
     return std::unexpected(resumed.error());
   Lease::recordPromises(host, settings, recovered->roster);
-  wal::Result<> begun = persistStart(*recovered, host);
+  wal::Result<> begun =
+      persistStart(*recovered, host, nextSession(*recovered, host.wallTime(), seed));
   if (begun)
     recordIfThrows(folder, machine, [&] { begun = beginStore(settings, host, *recovered); });
   if (!begun) return notDone(codeOf(begun.error()), begun.error().message);

@@ -105,7 +105,8 @@ class RunningNode final : public Node {
             detector_.diverged(),
             health_,
             settings_.names,
-            host_.serviceSettings.versionWithStandbys};
+            host_.serviceSettings.versionWithStandbys,
+            hasHadStandbys_};
   }
   Storage::Callbacks storageCallbacks();
   void startServer();
@@ -162,6 +163,7 @@ class RunningNode final : public Node {
   Roster roster_;
   std::vector<MemberRecord> table_;  // a copy, because a worker may be using the replicated state
   ServerSet standbys_;               // likewise
+  bool hasHadStandbys_;              // likewise
   Persistent durable_;               // until the server starts
   Server server_ = {};               // the id is 0 until this member is admitted
   Effects effects_ = {};             // from the last step

@@ -3,6 +3,7 @@
 #include "node/simulator/members_fixture.h"
 #include "node/state/store_copy.h"
 #include "wal/backup_file.h"
+#include "wal/format.h"
 
 namespace raft::node::simulator::last_copy_test {
 namespace {
@@ -138,6 +139,38 @@ TEST_F(LastCopy, AClassThatCannotSaveAnEmptyStoreRestores) {
   EXPECT_TRUE(restoreCopy<WithoutHasData<Store>>(folder, store));
 }
 
+TEST_F(LastCopy, AMarkShowsDataAlsoWithoutHasData) {
+  found({.tellsOfData = false});
+  first.folder.setCapacity(30'000);
+  EXPECT_THAT(startWith({.ballastBytes = 50'000, .mark = Mark{1, 1, 1}.bytes()}),
+              HasSubstr("no copy can be kept"));
+}
+
+TEST_F(LastCopy, AnOwedCopyThatFailsIsReported) {
+  found({.syncs = true, .tellsOfData = false});
+  failSync();
+  first.folder.put(fileName(FileKind::StoreUncopied), "");
+  for (std::uint64_t i = 1; i <= maxStoreCopies; ++i)
+    first.folder.put(wal::numberedName(fileName(FileKind::StoreCopy), i), "");
+  ASSERT_TRUE(first.start());
+  ASSERT_TRUE(eventually([&] { return !first.store.isOnlyCached; }));
+  EXPECT_TRUE(write(first) && first.hasReported("must be moved away"));
+}
+
+TEST_F(LastCopy, AnExceptionCountsAsAFailedSyncInACommitButNotInACommand) {
+  found({.syncs = true});
+  for (const StoreCall fatal : {StoreCall::Apply, StoreCall::Commit}) {
+    first.store.onCall = [fatal](StoreCall call) {
+      if (call == fatal) throw std::runtime_error("a bug");
+    };
+    first.call({}, 5s);
+    EXPECT_ANY_THROW(timeline.run(3s));
+    restart(first);
+    timeline.run(3s);
+    EXPECT_EQ(first.store.loads, fatal == StoreCall::Commit ? 1U : 0U);
+  }
+}
+
 TEST_F(LastCopy, ALoadWaitsWhileTheDiskFailsAtAnOwedCopy) {
   found({.syncs = true});
   failSync();
@@ -169,7 +202,8 @@ TEST_F(LastCopy, AKillInASyncCostsNoCopy) {
 TEST_F(LastCopy, WithoutRoomForALoadTheMemberStartsAndKeepsItsFirstCopy) {
   found({.commits = {{.ballastBytes = 50'000}}, .syncs = true});
   failSync();
-  first.folder.setCapacity(150'000);
+  first.folder.put("notes", std::string(100'000, 'x'));  // no room for a load, like a long log
+  first.folder.setCapacity(250'000);
   for (int i = 0; i < 2; ++i) {
     ASSERT_TRUE(first.start());
     timeline.run(3s);

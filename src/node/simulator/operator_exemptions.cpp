@@ -31,20 +31,11 @@ void OperatorJudge::checkSide(Process& process) {
   });
   // A founder has its id from its start, so unlike a newcomer it refuses a peer without a password.
   const bool isNewcomer = process.admittedAt != process.startedAt;
-  // It may have asked for its admission before a restart, with the list of that time.
-  const auto askedBy = [&](const Process& start) {
-    return start.directory != process.directory
-               ? nullptr
-               : listedBy(start, [&](const Process& other) {
-                   return other.cluster == process.cluster && other.side != process.side &&
-                          other.startedAt <= start.endedAt &&
-                          ((isNewcomer && other.password.empty()) ||
-                           other.password == start.password);
-                 });
-  };
-  const auto asker = std::ranges::find_if(processes_, askedBy);
-  if (own != nullptr || asker == processes_.end()) return;
-  const Process* found = askedBy(*asker);
+  const Process* found = listedBy(process, [&](const Process& other) {
+    return other.cluster == process.cluster && other.side != process.side &&
+           ((isNewcomer && other.password.empty()) || other.password == process.password);
+  });
+  if (own != nullptr || found == nullptr) return;
   exempt(wrongList);
   process.side = process.volume.lineage.side = found->side;
 }

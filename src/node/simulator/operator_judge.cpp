@@ -93,21 +93,23 @@ void OperatorJudge::noteAdmission(Process& process) {
 }
 
 // A process that has run at an address of its lists. Without any list, it waits for a cluster that
-// the operator has told its address.
+// the operator has told its address, also by the list of an earlier start.
 const OperatorJudge::Process* OperatorJudge::listedBy(
     const Process& process, const std::function<bool(const Process&)>& fits) const {
   const Settings& own = process.settings;
   const bool waitsForAdd = own.bootstrap.empty() && own.cluster.empty() && own.join.empty();
   const std::set<std::string> listed = contactsOf(own);
-  const auto isToldTo = [&](std::uint64_t cluster) {
+  const auto isToldTo = [&](const Process& other) {
     return std::ranges::any_of(processes_, [&](const Process& it) {
-      return &it != &process && it.cluster == cluster &&
+      const bool hasAsked = it.directory == process.directory &&
+                            contactsOf(it.settings).contains(other.settings.address);
+      return &it != &process && (it.cluster == other.cluster || hasAsked) &&
              (it.settings.address == own.address || contactsOf(it.settings).contains(own.address));
     });
   };
   const auto found = std::ranges::find_if(processes_, [&](const Process& other) {
     return other.endedAt >= process.startedAt && fits(other) &&
-           (waitsForAdd ? isToldTo(other.cluster) : listed.contains(other.settings.address));
+           (waitsForAdd ? isToldTo(other) : listed.contains(other.settings.address));
   });
   return found == processes_.end() ? nullptr : &*found;
 }

@@ -153,14 +153,17 @@ void Operator::recoverCopy(bool stopsOriginal) {
   if (!std::ranges::all_of(all, followsFirst)) return;
   const Copy& copy = takeCopy(*all[0]);
   if (stopsOriginal) stop(*all[0]);
-  if (stopsOriginal && timeline_.oneIn(2)) {
+  const bool restores = stopsOriginal && timeline_.oneIn(3);  // in place, where production dials
+  if (stopsOriginal && !restores && timeline_.oneIn(2)) {
     wipe(*all[0]);
     start(*all[0]);
   }
   wait(timeline_.upTo(3s));
-  Volume& rehearsal = newVolume(Side::Production, pool_.back());
+  Volume& rehearsal =
+      newVolume(Side::Production, restores ? all[0]->member.settings.address : pool_.back());
   overwrite(rehearsal, copy);
-  if (!tryToRecover(rehearsal, true)) return;
+  if (restores) restore(rehearsal);
+  if (!restores && !tryToRecover(rehearsal, true)) return;
   rehearsal.member.password = all[0]->member.password;
   // Then it takes production for lost, and only its running original shows that it is a copy.
   const bool isLate = !stopsOriginal && timeline_.oneIn(2);

@@ -201,6 +201,20 @@ TEST(Standby, InABootstrapListIsNoFounder) {
   }
 }
 
+TEST(Standby, ReplacesNoVoter) {
+  Cluster cluster(1, 3);
+  cluster.useBootstrap();
+  for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
+  ASSERT_TRUE(cluster.await(cluster.members[2].call({}, 10s)));
+  cluster.members[2].crash(Crash::Kill);
+  SimulatedMember& wiped = cluster.newMember();
+  wiped.settings = cluster.members[2].settings;
+  wiped.settings.standby = true;
+  ASSERT_TRUE(wiped.start());
+  EXPECT_FALSE(cluster.await(wiped.call({}, 10s)));
+  EXPECT_THAT(wiped.status().problem, HasSubstr("a voter without"));
+}
+
 TEST(Standby, WithTheOnlyBackupLetsNoEmptyClusterBegin) {
   Cluster cluster(1, 2);
   cluster.useBootstrap();

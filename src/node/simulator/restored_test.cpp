@@ -123,6 +123,20 @@ TEST_F(Members, ACopyFromBeforeAStartWithALaterClockTakesWrites) {
   EXPECT_TRUE(reply && *reply);
 }
 
+TEST_F(Members, ASessionThatOnlyTheSnapshotKnowsBlocksNoWrite) {
+  SimulatedMember& member = follower();
+  const std::string earlier = member.folder.files().at("member");
+  member.wallOffset = 1h;
+  restart(member);
+  ASSERT_TRUE(write(member) && cluster.await(member.snapshot(5s)));
+  member.crash(Crash::Kill);
+  member.folder.put("member", earlier);
+  member.wallOffset = {};
+  for (SimulatedMember& each : cluster.members) each.crash(Crash::Kill);
+  for (SimulatedMember& each : cluster.members) ASSERT_TRUE(each.start());
+  EXPECT_TRUE(write(member));
+}
+
 TEST_F(Restored, AMemberKeepsItsCommitsAlthoughTheOthersHaveCompactedAndRestarted) {
   loseWrites(false);
   restore();

@@ -101,6 +101,8 @@ wal::Result<Resumed> resume(const Directory& directory, const Roster& roster, co
     if (!copied) return std::unexpected(copied.error());
   }
   if (*action == CopyAndLoad || *action == Load) {
+    if (const auto kept = keepOwedCopy(folder, state.machine(), occasion.onUncopied); !kept)
+      return std::unexpected(kept.error());
     const auto loaded = readSnapshot(folder, log.baseIndex(), state);
     if (!loaded) return std::unexpected(loaded.error());
     resumed.isStoreInDoubt = false;

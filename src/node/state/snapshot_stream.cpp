@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "node/state/ambiguous_load.h"
-#include "node/state/store_copy.h"
 #include "node/state/store_files.h"
 #include "node/words.h"
 #include "raft/random.h"
@@ -75,8 +74,6 @@ wal::Result<bool> loadStore(wal::Folder& folder, wal::BlockReader& reader,
                             machine::ReplicatedState& state) {
   wal::Result<Directory> directory = Directory::list(folder);
   if (!directory) return std::unexpected(directory.error());
-  if (const wal::Result<> kept = keepOwedCopy(*directory, state.machine()); !kept)
-    return std::unexpected(kept.error());
   return loadBlocks(reader, [&](SnapshotSource& source) {
     return recordLoad(*directory, state, [&] { return state.load(source); }) && !source.isAmbiguous;
   });

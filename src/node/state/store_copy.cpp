@@ -71,16 +71,14 @@ wal::Result<> keepStoreCopy(wal::Folder& folder, const machine::Machine& machine
   return (*file)->publish(name);
 }
 
-}  // namespace
-
-wal::Result<> copyStore(wal::Folder& folder, const machine::Machine& machine,
-                        const OnUncopied& onUncopied) {
+wal::Result<> copyOrWarn(wal::Folder& folder, const machine::Machine& machine, bool mayBeEmpty,
+                         const OnUncopied& onUncopied) {
   if (machine.storedMark() == Mark() && machine.hasData() == false) return {};
   const wal::Result<> kept = keepStoreCopy(folder, machine);
   if (kept) return {};
   const wal::Error& error = kept.error();
   const bool isOfDisk = !error.path.empty();
-  if (!machine.hasData().has_value() && (!isOfDisk || error.code == wal::Error::Code::DiskFull)) {
+  if (mayBeEmpty && (!isOfDisk || error.code == wal::Error::Code::DiskFull)) {
     onUncopied(error.message);
     return {};
   }
@@ -92,13 +90,25 @@ wal::Result<> copyStore(wal::Folder& folder, const machine::Machine& machine,
             " Correct that, or move the store away. Its data is untouched.")));
 }
 
-// The first start has warned already.
-wal::Result<> keepOwedCopy(Directory& directory, const machine::Machine& machine) {
-  if (!directory.has(FileKind::StoreUncopied)) return {};
+}  // namespace
+
+wal::Result<> copyStore(wal::Folder& folder, const machine::Machine& machine,
+                        const OnUncopied& onUncopied) {
+  const bool mayBeEmpty = machine.storedMark() == Mark() && !machine.hasData().has_value();
+  return copyOrWarn(folder, machine, mayBeEmpty, onUncopied);
+}
+
+// By now the mark is this member's, and says nothing about what the store began with.
+wal::Result<> keepOwedCopy(wal::Folder& folder, const machine::Machine& machine,
+                           const OnUncopied& onUncopied) {
+  if (!machine.keepsState()) return {};
+  wal::Result<Directory> directory = Directory::list(folder);
+  if (!directory) return std::unexpected(directory.error());
+  if (!directory->has(FileKind::StoreUncopied)) return {};
   wal::Result<> kept;
   if (machine.hasData() != false || hashOfStore(machine))
-    kept = copyStore(directory.folder(), machine, [](const std::string&) {});
-  return kept ? directory.setMarker(FileKind::StoreUncopied, false) : kept;
+    kept = copyOrWarn(folder, machine, !machine.hasData().has_value(), onUncopied);
+  return kept ? directory->setMarker(FileKind::StoreUncopied, false) : kept;
 }
 
 std::optional<std::uint64_t> hashOfStore(const machine::Machine& machine) {

@@ -17,11 +17,12 @@ constexpr std::uint64_t maxStoreCopies = 8;
 using OnUncopied = std::function<void(const std::string&)>;
 
 // Keeps a backup in the folder, unless the store is known to be empty, and refuses if it cannot.
-// The store of a class without hasData() is most likely empty, so only an I/O error refuses that.
+// Without a mark and without hasData(), it is most likely empty, so only an I/O error refuses it.
 wal::Result<> copyStore(wal::Folder& folder, const machine::Machine& machine,
                         const OnUncopied& onUncopied);
 // Call it before each load. It tries the copy again that has failed at the first start.
-wal::Result<> keepOwedCopy(Directory& directory, const machine::Machine& machine);
+wal::Result<> keepOwedCopy(wal::Folder& folder, const machine::Machine& machine,
+                           const OnUncopied& onUncopied);
 
 // A hash of what the machine saves, below 2^63. Nothing if save() fails.
 std::optional<std::uint64_t> hashOfStore(const machine::Machine& machine);

@@ -57,6 +57,10 @@ void recordIfThrows(wal::Folder& folder, const machine::Machine& machine,
   record.isDone = true;
 }
 
+void commitStore(wal::Folder& folder, machine::ReplicatedState& state, const Mark& mark) {
+  recordIfThrows(folder, state.machine(), [&] { state.commit(mark); });
+}
+
 void recordHangingSync(wal::Folder& folder) { publishPreparedRecord(folder); }
 
 wal::Result<> forgetBegunSync(wal::Folder& folder) { return folder.remove(preparedRecord()); }
@@ -65,19 +69,20 @@ bool hasFailedSync(const Directory& directory, const machine::Machine& machine) 
   return machine.syncs() && directory.has(FileKind::StoreFailed);
 }
 
-// The member's own files count as room, so it does not matter whether the snapshot was measured.
 bool hasRoomToRewrite(const DiskUsage& disk, std::uint64_t snapshotBytes) {
-  return disk.totalBytes == 0 || disk.bytes + disk.freeBytes >= copiesInARewrite * snapshotBytes;
+  return disk.totalBytes == 0 || disk.freeBytes >= copiesInARewrite * snapshotBytes;
 }
 
 // An error here loses no data: this record only chooses between a refusal and a copy.
 bool recordLoad(Directory& directory, const machine::ReplicatedState& state,
                 const std::function<bool()>& load) {
-  if (!directory.has(FileKind::StoreMarked)) return load();
-  std::ignore = directory.setMarker(FileKind::StoreMarked, false);
-  if (!load()) return false;
-  if (state.storedMark() != Mark()) std::ignore = directory.setMarker(FileKind::StoreMarked);
-  return true;
+  const bool wasMarked = directory.has(FileKind::StoreMarked);
+  if (wasMarked) std::ignore = directory.setMarker(FileKind::StoreMarked, false);
+  bool isLoaded = false;
+  recordIfThrows(directory.folder(), state.machine(), [&] { isLoaded = load(); });
+  if (wasMarked && isLoaded && state.storedMark() != Mark())
+    std::ignore = directory.setMarker(FileKind::StoreMarked);
+  return isLoaded;
 }
 
 wal::Result<> recordFirstStore(Directory& directory, std::uint64_t hash) {

@@ -14,9 +14,11 @@ namespace raft::node {
 // passes. If hasFailedSync(), it requires that load() has written the store anew.
 wal::Result<std::uint64_t> syncStore(wal::Folder& folder, machine::ReplicatedState& state,
                                      const Mark& mark, std::uint32_t blockBytes);
-// Runs `write`. If it throws, that counts as a failed sync: a store may sync within any call.
+// Runs `write`. If it throws, that counts as a failed sync: a commit or a load may sync, too.
 void recordIfThrows(wal::Folder& folder, const machine::Machine& machine,
                     const std::function<void()>& write);
+// Commits within recordIfThrows().
+void commitStore(wal::Folder& folder, machine::ReplicatedState& state, const Mark& mark);
 // A running syncStore() counts as failed until it succeeds. Any thread may call this.
 void recordHangingSync(wal::Folder& folder);
 // Removes what a kill within syncStore() has left.
@@ -24,12 +26,13 @@ wal::Result<> forgetBegunSync(wal::Folder& folder);
 // Whether the last sync() has failed, or may have. The store's data may then be in the page cache
 // alone, whatever later syncs say. So only a whole snapshot may replace the log.
 bool hasFailedSync(const Directory& directory, const machine::Machine& machine);
-// The snapshot, a scratch file, the store's own journal, and a margin.
-constexpr std::uint64_t copiesInARewrite = 4;
+// A scratch file, the store's own journal, and the snapshot, which may be newer than the
+// measurement.
+constexpr std::uint64_t copiesInARewrite = 3;
 // Whether load() is likely to find room to write a store of that size anew.
 bool hasRoomToRewrite(const DiskUsage& disk, std::uint64_t snapshotBytes);
 
-// Runs `load`, which replaces the store, and keeps FileKind::StoreMarked right.
+// Runs `load` within recordIfThrows(), and keeps FileKind::StoreMarked right.
 bool recordLoad(Directory& directory, const machine::ReplicatedState& state,
                 const std::function<bool()>& load);
 

@@ -50,7 +50,7 @@ struct StoreVerdict {
     Resume,       // from its mark
     Load,         // the snapshot
     CopyAndLoad,  // see copyStore()
-    Begin,        // the whole log is applied to it; a start first calls adoptStore()
+    Begin,        // the whole log is applied to it; adoptStore() may first copy it
     CopyAndBegin,
     Found,  // its data is the cluster's first state
     Refuse,
