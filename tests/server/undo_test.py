@@ -98,7 +98,7 @@ class Restore(UndoTest, VolumeTest):
         self.assertEqual(others[0].call("INCR", "n"), 4)
         shutil.rmtree(first.data)
         self.expect(self.restore(first, "--retire-old-cluster"), 0)
-        first.command[first.command.index("--bootstrap") + 1] = first.peer
+        self.intend([first])
         self.assertEqual(first.start().call("GET", "n"), "3")
         logged(first, "counts as a copy")
         self.assertEqual([each.call("INCR", "n") for each in others], [5, 6])

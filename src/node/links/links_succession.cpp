@@ -32,7 +32,7 @@ Links::Link& Links::openCourier(const std::string& address) {
   return courier;
 }
 
-// The look is the first round of probes. After a restore, it includes a round of the old members.
+// The look is the first round of probes. After a restore, it also waits for a first caller.
 void Links::continueLook() {
   if (!succession_.awaitsAnswers() || probeAt_ == Time()) return;
   const Time calledBy = startedAt_ + (timeoutsBetweenProbes + 1) * settings_.electionTimeout;

@@ -82,16 +82,16 @@ Succession::Succession(Host& host, const Directory& directory, const Roster& ros
     stage_ = Stage::Asking;
 }
 
+// One caller is enough. The old members of a lost site must get no time to form a quorum.
 bool Succession::awaitsCallers() const {
-  return awaitsAnswers() && std::ranges::any_of(predecessors_.members, [](const Predecessor& each) {
-           return isOfBackup(each) && !isSpared(each);
-         });
+  return named_.empty() && !isCopy() && std::ranges::any_of(predecessors_.members, isOfBackup);
 }
 
 std::vector<std::string> Succession::onCall(const Hello& hello) {
-  if (!awaitsCallers() ||
-      std::ranges::count(predecessors_.members, hello.cluster, &Predecessor::cluster) == 0)
-    return {};
+  const auto isCallers = [&](const Predecessor& each) {
+    return isOfBackup(each) && each.cluster == hello.cluster;
+  };
+  if (!awaitsAnswers() || std::ranges::none_of(predecessors_.members, isCallers)) return {};
   std::vector<std::string> unasked;
   const auto note = [&](const MemberRecord& each) {
     if (isRemoved(each) || each.id == ServerId{0} || !isPrintableAddress(each.address)) return;

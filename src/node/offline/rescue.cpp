@@ -168,7 +168,7 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
   if (!result) return std::unexpected(result.error());
   // A start does this again.
   std::ignore = removeObsolete(folder, {.firstSnapshot = mark.index, .lastSnapshot = mark.index});
-  if (!commitsFirst) survivor.state.commit(mark);
+  if (!commitsFirst) commitStore(folder, survivor.state, mark);
   return roster.cluster;
 }
 
