@@ -23,6 +23,11 @@ Contacts::Contacts(const Settings& settings, const Roster& roster, const Success
 
 void Contacts::onMemberAt(const std::string& address, std::uint64_t cluster) {
   if (addresses_.contains(address)) clusters_[address] = cluster;
+  // An empty member that has given up the cluster that it first asked may now join this one.
+  if (roster_.cluster != 0) return;
+  for (const auto& [listed, its] : clusters_) {
+    if (its == cluster) ofOtherClusters_.erase(listed);
+  }
 }
 
 bool Contacts::invites(std::uint64_t cluster) const {

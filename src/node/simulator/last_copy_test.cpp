@@ -187,6 +187,20 @@ TEST_F(LastCopy, ALoadWaitsWhileTheDiskFailsAtAnOwedCopy) {
   EXPECT_TRUE(write(first));
 }
 
+TEST_F(LastCopy, AnOldSnapshotThatStaysBlocksNoStart) {
+  found({});
+  const std::string old =
+      wal::numberedName(wal::snapshotPrefix, first.status().snapshotIndex.value);
+  first.folder.keepFile(old);
+  ASSERT_TRUE(write(first));
+  first.snapshot(5s);
+  timeline.run(1s);
+  restart(first);
+  ASSERT_TRUE(first.folder.files().contains(old));
+  first.folder.keepFile("");
+  EXPECT_TRUE(eventually([&] { return !first.folder.files().contains(old); }));
+}
+
 TEST_F(LastCopy, AKillInASyncCostsNoCopy) {
   found({.syncs = true});
   ASSERT_TRUE(write(first));
