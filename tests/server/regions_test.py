@@ -68,9 +68,10 @@ class OneFarMember(WiredTest):
         cluster = self.wired_cluster(*flags, round_trip=0.06)
         self.wire.colocate(self.wire.hosts[:2])
         until(lambda: cluster[0].call("RAFT", "TRANSFER", 1) == 1, "a near leader")
-        with cluster[0].host.inside():
-            until(lambda: metrics(cluster[0]).get(
-                'raftlab_member_round_trip_seconds{member="2"}', 1) < 0.01, "a short round trip")
+        for member, peer in (cluster[0], 2), (cluster[1], 1):
+            name = f'raftlab_member_round_trip_seconds{{member="{peer}"}}'
+            with member.host.inside():
+                until(lambda: metrics(member).get(name, 1) < 0.01, "a short round trip")
         for _ in range(20):
             old = cluster.leader()
             old.stop()
