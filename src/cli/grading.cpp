@@ -74,7 +74,7 @@ grade::Options graderOptions(const Options& options, Progress& progress) {
 bool namesDirectory(const std::vector<std::string>& command) {
   std::error_code error;
   if (command.size() != 1 || !std::filesystem::is_directory(command[0], error)) return false;
-  const char* path = std::getenv("PATH");
+  const char* path = std::getenv("PATH");  // NOLINT(concurrency-mt-unsafe): no thread sets one
   if (command[0].contains('/') || path == nullptr) return true;
   std::istringstream folders(path);
   for (std::string each; std::getline(folders, each, ':');) {

@@ -2,7 +2,6 @@
 //
 // A new folder gets its member file, then its log, and then the member file again with the number
 // of its start. So a missing log is either a first start that crashed, or a loss.
-#include <tuple>
 #include <utility>
 
 #include "node/directory/obsolete_files.h"
@@ -167,10 +166,8 @@ wal::Result<> persistStart(Recovered& recovered, std::uint64_t session, bool kee
   if (result) result = syncKeptFiles(folder, snapshot);
   roster.starts = session;
   if (result) result = writeRosterFile(folder, {roster});
-  if (result) result = removeObsolete(folder, {.lastSnapshot = snapshot});
-  // An earlier snapshot only takes room, and the running member keeps trying.
-  if (result && !keepsHistory) std::ignore = removeObsolete(folder, {.firstSnapshot = snapshot});
-  return result;
+  // Earlier snapshots are not worth a refusal, so the running member removes them.
+  return result ? removeObsolete(folder, {.lastSnapshot = snapshot}) : result;
 }
 
 // On a full disk, the history gives way as far as needed.
