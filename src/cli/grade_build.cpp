@@ -31,14 +31,16 @@ bool hasGoSource(const fs::path& directory) {
 }
 
 std::optional<Recipe> recipeFor(const fs::path& directory) {
-  const std::string copy =
-      R"(cp -RPf "$1/." .; chmod -R u+w .; find . -xtype l -delete; cp -Rn "$2/." . || true; )";
+  const std::string copy = R"(cp -RPf "$1/." .; chmod -R u+w .; find . -xtype l -delete; )";
   std::error_code error;
   for (const char* language : {"python", "javascript", "cpp", "go", "java"}) {
     const Kit kit = kitOf(language);
     if (!fs::exists(directory / kit.skeleton, error)) continue;
-    return Recipe{kit.module.empty() ? fs::path() : fs::path(language) / kit.module,
-                  copy + kit.build, kit.run};
+    if (kit.module.empty()) return Recipe{.build = copy + kit.build, .run = kit.run};
+    return Recipe{
+        fs::path(language) / kit.module,
+        fmt::format(R"({0}[ -e {1} ] || cp "$2/{1}" .; {2})", copy, kit.module, kit.build),
+        kit.run};
   }
   if (fs::exists(directory / "my_raft.sh", error))
     return Recipe{.build = copy + "[ ! -e build.sh ] || sh build.sh", .run = {"sh", "my_raft.sh"}};

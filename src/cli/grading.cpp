@@ -78,7 +78,8 @@ bool namesDirectory(const std::vector<std::string>& command) {
   if (command[0].contains('/') || path == nullptr) return true;
   std::istringstream folders(path);
   for (std::string each; std::getline(folders, each, ':');) {
-    if (std::filesystem::is_regular_file(std::filesystem::path(each) / command[0], error))
+    const std::filesystem::path file = std::filesystem::path(each) / command[0];
+    if (std::filesystem::is_regular_file(file, error) && access(file.c_str(), X_OK) == 0)
       return false;
   }
   return true;

@@ -24,6 +24,11 @@ class Directories(InAFolder):
         (self.mine / "mine").chmod(0o755)
         self.assertEqual(self.grade(PATH=f"{self.mine}:{os.environ['PATH']}")["verdict"], "passed")
 
+    def test_a_file_in_the_path_that_is_no_program_hides_no_directory(self):
+        shutil.copy(GRADING / "python/reference.py", self.mine / "my_raft.py")
+        (self.mine / "mine").write_text("notes")
+        self.assertEqual(self.grade(PATH=f"{self.mine}:{os.environ['PATH']}")["verdict"], "passed")
+
     def test_the_module_replaces_a_link_that_leads_out(self):
         shutil.copy(GRADING / "python/reference.py", self.mine / "my_raft.py")
         (self.mine / "raftlab.py").symlink_to("../raftlab.py")

@@ -40,6 +40,13 @@ class Correct(LabTest):
     def test_a_lab_without_a_module_runs(self):
         self.expect_pass("--topic", "command", year=2020)
 
+    def test_an_init_runs_in_a_file_with_a_name_of_the_tester(self):
+        lab = write_lab(self.folder / "lab 2025")
+        (lab / "src/raft1/server.go").write_text(
+            'package raft\nvar leads string\nfunc init() { leads = "leader" }\n', "utf-8")
+        self.expect_pass("--topic", "election", "--seeds", "1",
+                         raft=edited('rf.term, rf.role == "leader"', "rf.term, rf.role == leads"))
+
     def test_misleading_fields_are_not_read_and_cost_no_point(self):
         raft = edited("votedFor", "choice", "commitIndex", "safe", "rf.log", "rf.entries",
                       "\tlog  ", "votedFor, commitIndex int; log, entries ")

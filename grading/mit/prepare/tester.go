@@ -19,8 +19,12 @@ type source struct {
 	dropped    []ast.Node
 }
 
+func (s *source) isInTesterFolder() bool {
+	return filepath.Base(filepath.Dir(s.name)) == testerFolder
+}
+
 func (s *source) isOfTester() bool {
-	return filepath.Base(filepath.Dir(s.name)) == testerFolder ||
+	return s.isInTesterFolder() ||
 		slices.Contains([]string{"test.go", "server.go", "proxy.go"}, filepath.Base(s.name))
 }
 
@@ -72,10 +76,12 @@ func (s *source) addUsedNames(used map[string]bool) {
 // nothing.
 func (s *source) dropUnused(used map[string]bool) {
 	s.dropped = nil
+	// Nothing names an init(). Outside the tester's folder, it is the student's.
+	isUsed := func(name string) bool { return used[name] || name == "init" && !s.isInTesterFolder() }
 	for _, declaration := range s.file.Decls {
 		names := namesOf(declaration)
 		function, isFunction := declaration.(*ast.FuncDecl)
-		if len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return used[name] }) {
+		if len(names) > 0 && !slices.ContainsFunc(names, isUsed) {
 			s.dropped = append(s.dropped, declaration)
 		} else if isFunction && strings.HasPrefix(names[0], "Annotate") && function.Type.Results == nil {
 			for _, statement := range function.Body.List {
