@@ -27,6 +27,8 @@ Elections::Elections(const NodeParts& node, const IdentityGuard& identity,
       server_(node.server),
       identity_(identity),
       detector_(detector),
+      health_(health),
+      log_(node.log),
       step_(node.step),
       crashes_(node.host, node.roster, node.server, node.links) {}
 
@@ -40,6 +42,11 @@ void Elections::actOnCrashes(Time now) {
 void Elections::standIfDue(Time now) {
   timing.turn(now);
   if (server_.leader()) hadLeaderAt_ = now;
+  if (heldTimeoutNow_ && !log_.isTestingDisk()) {
+    const Envelope held = std::move(*heldTimeoutNow_);
+    heldTimeoutNow_.reset();
+    if (now < transferEndsAt_ && mayReceive(held.message)) step_(held);
+  }
   if (now >= timerDueAt()) step_(Timeout{});
 }
 
@@ -63,19 +70,34 @@ bool Elections::maySend(const Message& message) const {
 }
 
 // In a term that it cannot store, a member would follow no leader, and serve not even a backup.
-bool Elections::mayReceive(const Message& message, bool canWrite) const {
+bool Elections::mayReceive(const Message& message) const {
   if (lease.forbids(message)) return false;
   return !std::holds_alternative<TimeoutNow::Request>(message) ||
-         (canWrite && !detector_.hasDiverged());
+         (log_.problem().empty() && !detector_.hasDiverged());
 }
 
 void Elections::deliver(Envelope envelope) {
   if (server_.id != ServerId{0}) liveness.onMessage(envelope);
   forgetLeaderIfItStands(envelope);
+  if (std::holds_alternative<TimeoutNow::Request>(envelope.message))
+    return onTimeoutNow(std::move(envelope));
   if (const auto* request = std::get_if<PreVote::Request>(&envelope.message))
     return ties_.onAnswered(*request, step_(envelope));
   const bool isAnswer = std::holds_alternative<PreVote::Response>(envelope.message);
   if (!isAnswer || host_.now() >= ties_.standsBackUntil()) step_(std::move(envelope));
+}
+
+// Only a write shows that the member can store a term. Under load it has just made one, so clients
+// wait for no other, unless the leader has a fault that may have hit this member, too.
+void Elections::onTimeoutNow(Envelope envelope) {
+  const bool isInDoubt = log_.isIdle() || health_.of(envelope.from) != MemberHealth::Healthy;
+  if (isInDoubt && !heldTimeoutNow_) log_.testDisk();
+  if (isInDoubt || heldTimeoutNow_) {
+    heldTimeoutNow_ = std::move(envelope);
+    transferEndsAt_ = host_.now() + server_.settings.electionTimeoutMax;
+  } else {
+    step_(std::move(envelope));
+  }
 }
 
 // A leader that asks for pre-votes has stepped down, or has restarted too quickly for the

@@ -31,8 +31,9 @@ class Elections {
   Time deadline() const { return std::min(timerDueAt(), crashes_.deadline()); }
 
   bool maySend(const Message& message) const;
-  bool mayReceive(const Message& message, bool canWrite) const;
-  // Gives the server a message that it may receive, unless this member stands back.
+  bool mayReceive(const Message& message) const;
+  // Gives the server a message that it may receive, unless this member stands back. A TimeoutNow
+  // may first wait for a test of the disk.
   void deliver(Envelope envelope);
   void describe(Status& status) const;
 
@@ -44,6 +45,7 @@ class Elections {
 
  private:
   Time timerDueAt() const;
+  void onTimeoutNow(Envelope envelope);
   void forgetLeaderIfItStands(const Envelope& envelope);
 
   Host& host_;
@@ -51,7 +53,11 @@ class Elections {
   const Server& server_;
   const IdentityGuard& identity_;
   const DivergenceDetector& detector_;
+  const ClusterHealth& health_;
+  LogQueue& log_;
   Step step_;
+  std::optional<Envelope> heldTimeoutNow_ = {};  // during the test of the disk
+  Time transferEndsAt_ = {};                     // by then, its leader has given up
   CrashDetector crashes_;
   TieBreaker ties_{host_, server_};
   Time hadLeaderAt_ = host_.now();  // the start time, until there is a leader

@@ -133,10 +133,10 @@ void Bootstrapper::watchOwnAddress() {
                   *holder, " at another member; this one then joins by itself (", names.manual,
                   ", \"Replace a member\").")
           : words("This member is empty, and ", taken,
-                  "It replaces that member as soon as the others have a majority: a standby with ",
+                  "It replaces that member as soon as the others have a majority. Set ",
                   names.standby,
-                  ", a voter without. If a majority has lost its data, or all others are being "
-                  "removed, run ",
+                  " if that member is a standby, and only then. If a majority has lost its data, "
+                  "or all others are being removed, run ",
                   names.recover, " at a survivor (", names.manual, ")."));
 }
 

@@ -41,6 +41,7 @@ class Succession {
   // These are for a member of the successor. While it is looking, it must not stand for election.
   bool isLooking() const { return stage_ != Stage::Settled; }
   bool awaitsAnswers() const { return stage_ == Stage::Asking; }
+  // Whether it comes from a backup, and no member of that backup's cluster has dialled it yet.
   bool awaitsCallers() const;
   // Notes who has dialled it, and whom that one names. Returns the new addresses to ask.
   std::vector<std::string> onCall(const Hello& hello);

@@ -22,7 +22,49 @@ class Health : public Members {
     member.folder.setCapacity(member.folder.usedBytes());
     timeline.run(1s);
   }
+  // Their disks are broken meanwhile.
+  void expectReadsAfterTransfer(const std::vector<SimulatedMember*>& broken) {
+    const auto renew = [&] {
+      for (SimulatedMember* member : broken) member->folder.failNextSync();
+      return false;
+    };
+    renew();
+    timeline.runUntil(renew, 3s);
+    for (SimulatedMember* member : broken) {
+      const auto value = member->call({.kind = ClientRequest::Kind::Read}, 1s);
+      timeline.runUntil(renew, 2s);
+      EXPECT_TRUE(cluster.await(value)) << member->name();
+    }
+  }
 };
+
+TEST_F(Health, ASuccessorWhoseDiskBrokeWhileIdleKeepsItsLeader) {
+  leader().transfer(follower().lastId(), 1s);
+  expectReadsAfterTransfer({&follower()});
+  EXPECT_EQ(follower().status().problemCode, Error::Code::CannotWrite);
+}
+
+TEST_F(Health, ASuccessorWhoseDiskHungDeposesNoLeaderAfterwards) {
+  const Term term = leader().status().term;
+  follower().stall(Worker::Log, 4s);
+  EXPECT_FALSE(cluster.await(leader().transfer(follower().lastId(), 1s)));
+  timeline.run(10s);
+  EXPECT_EQ(leader().status().term, term);
+}
+
+TEST_F(Health, AnIdleSuccessorTakesOverAfterAShortHang) {
+  follower().stall(Worker::Log, 1500ms);
+  EXPECT_TRUE(cluster.await(leader().transfer(follower().lastId(), 5s)));
+}
+
+TEST_F(Health, ASuccessorWhoseDiskBrokeWithItsLeadersKeepsThatLeader) {
+  ASSERT_TRUE(write(leader()));
+  timeline.run(100ms);
+  // All have yet to seal their logs. The leader fails first, and hands over.
+  follower().stall(Worker::Log, 700ms);
+  otherFollower().stall(Worker::Log, 700ms);
+  expectReadsAfterTransfer({&leader(), &follower(), &otherFollower()});
+}
 
 TEST_F(Health, ARemovalIsRefusedForGoodIfADiskHasHungWhileIdle) {
   SimulatedMember& hung = otherFollower();

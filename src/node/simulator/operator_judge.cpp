@@ -99,11 +99,14 @@ const OperatorJudge::Process* OperatorJudge::listedBy(
   const Settings& own = process.settings;
   const bool waitsForAdd = own.bootstrap.empty() && own.cluster.empty() && own.join.empty();
   const std::set<std::string> listed = contactsOf(own);
+  const auto hasAsked = [&](const Process& asker, const Process& other) {
+    return asker.directory == process.directory && asker.startedAt <= other.endedAt &&
+           other.startedAt <= asker.endedAt &&
+           contactsOf(asker.settings).contains(other.settings.address);
+  };
   const auto isToldTo = [&](const Process& other) {
     return std::ranges::any_of(processes_, [&](const Process& it) {
-      const bool hasAsked = it.directory == process.directory &&
-                            contactsOf(it.settings).contains(other.settings.address);
-      return &it != &process && (it.cluster == other.cluster || hasAsked) &&
+      return &it != &process && (it.cluster == other.cluster || hasAsked(it, other)) &&
              (it.settings.address == own.address || contactsOf(it.settings).contains(own.address));
     });
   };

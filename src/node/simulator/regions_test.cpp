@@ -212,7 +212,7 @@ TEST(Standby, ReplacesNoVoter) {
   wiped.settings.standby = true;
   ASSERT_TRUE(wiped.start());
   EXPECT_FALSE(cluster.await(wiped.call({}, 10s)));
-  EXPECT_THAT(wiped.status().problem, HasSubstr("a voter without"));
+  EXPECT_THAT(wiped.status().problem, HasSubstr("is a standby, and only then"));
 }
 
 TEST(Standby, WithTheOnlyBackupLetsNoEmptyClusterBegin) {

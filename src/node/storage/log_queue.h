@@ -33,6 +33,9 @@ class LogQueue {
   void rewrite() { isDamaged_ = true; }
   // The same for a damaged record. If that has the only copy of an entry, writes go on meanwhile.
   void repair() { needsRepair_ = true; }
+  // Tests the disk with an empty record. problem() has the result when the test has ended.
+  void testDisk() { isTestingDisk_ = true; }
+  bool isTestingDisk() const { return isTestingDisk_; }
 
   // As in wal::Log. The index is as of the end of the last job.
   void evictUpTo(Index last) { evictUpTo_ = last; }
@@ -73,6 +76,8 @@ class LogQueue {
   bool isBusy() const { return isBusy_; }
   // Whether a job runs, or writes wait for one.
   bool hasWork() const { return isBusy_ || !queued_.empty(); }
+  // Whether it is sealed, so that nothing would show a disk that breaks.
+  bool isIdle() const { return isSealed_ && !hasWork(); }
   std::uint64_t jobsBegun() const { return jobsBegun_; }
   // How long its last writes have taken. It is 0 if there were none for a while.
   Duration syncTime() const { return jobTimes_.median(); }
@@ -101,8 +106,10 @@ class LogQueue {
     std::uint64_t firstSegment;
     Index evictUpTo;
     bool keptOldSegments;
+    bool testsDisk;
     wal::Result<> result = {};
   };
+  void beginJob();
   void perform(Job& job);
   void onSuccess(const Job& job);
   void onFailure(Job& job);
@@ -127,6 +134,7 @@ class LogQueue {
   bool mayDefer_ = true;
   bool isBusy_ = false;
   bool isSealed_ = false;
+  bool isTestingDisk_ = false;
   bool lacksRoom_ = false;
   bool isDamaged_ = false;
   bool needsRepair_ = false;
