@@ -187,6 +187,7 @@ class Links {
   void onAlive(const Link& first, LinkId secondId);
   void reviewDeferred();
   void noteDispute(const Hello& hello);
+  void noteOwnCopy(const Handshake& handshake);
 
   // links_succession.cpp
   void onOtherCluster(const Hello& hello, Link& link);
@@ -215,6 +216,8 @@ class Links {
   std::string rejectionReason_ = {};
   Time rejectedUntil_ = {};
   Time disputedUntil_ = {};
+  std::string ownCopyAddress_ = {};
+  Time ownCopyRunsUntil_ = {};
   LastAddresses lastAddresses_;
   Succession succession_;
   Contacts contacts_{settings_, roster_, succession_};

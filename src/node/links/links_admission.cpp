@@ -60,6 +60,7 @@ Admission Links::judge(const Link& link) const {
       .hasOtherFingerprint =
           fingerprint != 0 && process_.fingerprint != 0 && fingerprint != process_.fingerprint,
       .hasSelfMoved = callbacks_.hasMoved(),
+      .ownCopyAddress = host_.now() < ownCopyRunsUntil_ ? ownCopyAddress_ : "",
       .hasAnsweringRival = answeringRivalOf(link) != 0,
       .isAnswering = answering().contains(hello.from.id),
       .mayStillAnswer =
@@ -71,6 +72,7 @@ void Links::decide(LinkId id, Link& link) {
   using Kind = Admission::Kind;
   const Hello& hello = link.handshake.hello();
   const bool wasPeer = link.handshake.isPeer();
+  noteOwnCopy(link.handshake);
   Admission admission = judge(link);
   const bool isAccepted = admission.kind == Kind::Peer || admission.kind == Kind::Waiting;
   if (isAccepted && !mergeHello(roster_, hello))
@@ -194,6 +196,22 @@ void Links::broadcastHello() {
 void Links::noteDispute(const Hello& hello) {
   contacts_.onDispute(printableAddressOf(hello));
   disputedUntil_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
+}
+
+// A member may also have dialled itself. Two copies meet again when their connection has timed out.
+void Links::noteOwnCopy(const Handshake& handshake) {
+  const Hello& hello = handshake.hello();
+  const bool isCopy = hello.cluster == roster_.cluster &&
+                      hello.from.identity == roster_.self.identity &&
+                      hello.from.address != roster_.self.address;
+  const bool isProved = !host_.hasPassword() || handshake.proof() == Proof::Given;
+  if (!isCopy || !isProved || !callbacks_.hasMoved()) return;
+  constexpr int timeoutsToMeetAgain = timeoutsUntilDisconnect + (2 * timeoutsBetweenDials);
+  ownCopyAddress_ = printableAddressOf(hello);
+  ownCopyRunsUntil_ = host_.now() + timeoutsToMeetAgain * settings_.electionTimeout;
+  reportOnce(event::PeerRefused{ownCopyAddress_,
+                                "it is a second process of this member. Stop the one that runs "
+                                "from an earlier copy of the data directory"});
 }
 
 bool Links::asksAsStandby(const MemberRecord& newcomer) const {

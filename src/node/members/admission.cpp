@@ -56,6 +56,11 @@ bool hasMoved(const Visit& it) {
 }
 bool hasRival(const Visit& it) { return isClaim(it) && it.hasAnsweringRival; }
 bool hasMovedTooSoon(const Visit& it) { return hasMoved(it) && it.mayStillAnswer; }
+bool mayMissOwnCopy(const Visit& it) {
+  if (it.ownCopyAddress.empty() || !it.hasSelfMoved || !hasMoved(it)) return false;
+  const MemberRecord* listed = machine::find(it.hello.members, it.roster.self.id);
+  return listed == nullptr || listed->address != it.ownCopyAddress;
+}
 bool hasMovedUnproved(const Visit& it) { return hasMoved(it) && lacksProof(it); }
 bool isUnprovedAndUndialled(const Visit& it) {
   return isClaim(it) && !hasMoved(it) && lacksProof(it) && it.hello.version >= passwordProtocol &&
@@ -150,6 +155,10 @@ constexpr auto rules = std::to_array<Rule>({
      "its password differs, so it must first answer at that address"},
     {hasMovedUnproved, WrongPassword, wrongPassword},
     {asksMovedSelfForNoProof, WrongPassword, wrongPassword},
+
+    // A peer stops one of two copies, if it meets both. After they all have moved, each copy may
+    // find a peer of its own, and vote for another leader.
+    {mayMissOwnCopy, Deferred, "both have moved, and a second process of this member is running"},
 
     // They must understand each other.
     {hasNoCommonProtocol, Refused,

@@ -25,7 +25,8 @@ struct Visit {
   // This member has found the sender's cluster at an address of its own lists, or has no list.
   bool isInvited = false;
   bool hasOtherFingerprint = false;
-  bool hasSelfMoved = false;  // this member, and its cluster has not confirmed that
+  bool hasSelfMoved = false;        // this member, and its cluster has not confirmed that
+  std::string ownCopyAddress = {};  // where another process of this member runs, if it has met one
   // These fields describe the member that the sender claims to be.
   bool hasAnsweringRival = false;  // another process of it answers
   bool isAnswering = false;        // any process of it does

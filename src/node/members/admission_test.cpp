@@ -53,6 +53,16 @@ TEST_F(Admitting, AMoveNeedsSilenceAndThePassword) {
   EXPECT_EQ(verdict(), Deferred);
 }
 
+TEST_F(Admitting, AMovedMemberBesideItsCopyTakesOnlyPeersThatBothFind) {
+  visit.ownCopyAddress = "d:1";
+  visit.hasSelfMoved = true;
+  EXPECT_EQ(verdict(), Peer);
+  hello.from.address = "c:1";
+  EXPECT_EQ(verdict(), Deferred);
+  visit.hasSelfMoved = false;
+  EXPECT_EQ(verdict(), Peer);
+}
+
 TEST_F(Admitting, ANewcomerNeedsThePassword) {
   hello = helloOf(empty(33));
   EXPECT_EQ(verdict(), Newcomer);
