@@ -57,9 +57,8 @@ void OperatorJudge::checkRestore(const Leadership& leadership, const History& ab
 
 // Members know in memory alone what the others have stored. Returns those that do, or none unless
 // the history's leader and a majority still run.
-std::vector<const OperatorJudge::Process*> OperatorJudge::witnessesOf(
-    const History& history) const {
-  std::vector<const Process*> witnesses;
+OperatorJudge::Witnesses OperatorJudge::witnessesOf(const History& history) const {
+  Witnesses witnesses;
   ServerSet ids;
   for (const Process& each : processes_) {
     const bool hasLearnt = each.inHistorySince + timeToLearn <= timeline_.now();
@@ -77,16 +76,23 @@ void OperatorJudge::checkSecondCluster(const Process& leader, bool needsVotes) {
   const std::string leads = leader.volume.member.name() + " leads a second cluster, although ";
   if (!ledger_.isForked(leader.key()))
     return timeline_.fail(leads + "no member has had two directories");
-  const std::vector<MemberStatus> known = leader.volume.member.status().members;
+  const Status status = leader.volume.member.status();
   const auto isInReach = [&](const Process* it) {
     const bool knowsLeader =
         std::ranges::count(it->volume.member.status().members, leader.id, &MemberStatus::id) != 0;
     return it->password == leader.password && it->id != leader.id && knowsLeader &&
-           std::ranges::count(known, it->settings.address, &MemberStatus::address) != 0;
+           std::ranges::count(status.members, it->settings.address, &MemberStatus::address) != 0;
   };
   const History* first = present_[leader.key()];
-  if (needsVotes && first != nullptr && std::ranges::any_of(witnessesOf(*first), isInReach))
-    return timeline_.fail(leads + "it can reach a running majority of the first");
+  const std::optional<std::uint64_t> founder = leader.volume.lineage.founder;
+  for (const Process* it : needsVotes&& first ? witnessesOf(*first) : Witnesses()) {
+    if (!isInReach(it)) continue;
+    if (!founder || it->volume.lineage.founder.value_or(*founder) == *founder)
+      return timeline_.fail(leads + "it can reach a running majority of the first");
+    // It has never been a member of the first, which so cannot stop it. Each has data of its own.
+    if (std::ranges::count(status.alarms, Error::Code::OtherCluster, &Alarm::code) == 0)
+      return timeline_.fail(leads + "it has raised no alarm about the first");
+  }
   isOver_ = true;  // nothing tells whom a member follows
   exempt(secondCluster);
 }

@@ -16,6 +16,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -45,6 +46,7 @@ class OperatorJudge {
 
  private:
   struct Process;
+  using Witnesses = std::vector<const Process*>;
   // A history lasts from one founding or restore to the next.
   struct History {
     StoredLog committed = {};
@@ -83,6 +85,7 @@ class OperatorJudge {
     StoredLog entries = {};
     History* history = nullptr;  // from its first commit on
     std::map<ServerId, const Process*> firstFollowers = {};
+    std::optional<std::uint64_t> founder = {};  // see Lineage
   };
 
   // operator_judge.cpp
@@ -106,7 +109,7 @@ class OperatorJudge {
   void checkSide(Process& process);
   void checkRestore(const Leadership& leadership, const History& abandoned);
   void checkSecondCluster(const Process& leader, bool needsVotes);
-  std::vector<const Process*> witnessesOf(const History& history) const;
+  Witnesses witnessesOf(const History& history) const;
   void checkReusedTerm(const Process& process, const Leadership& leadership, Index matchIndex);
   void checkLastCopy(const Process& process, std::size_t firstDeleted, const Leadership* sender);
   bool hasRivalsEntry(const Process& process, const Leadership& leadership) const;
