@@ -45,7 +45,7 @@ void Elections::standIfDue(Time now) {
   if (heldTimeoutNow_ && !log_.isTestingDisk()) {
     const Envelope held = std::move(*heldTimeoutNow_);
     heldTimeoutNow_.reset();
-    if (now < transferEndsAt_ && mayReceive(held.message)) step_(held);
+    if (now < heldUntil_ && mayReceive(held.message)) step_(held);
   }
   if (now >= timerDueAt()) step_(Timeout{});
 }
@@ -94,7 +94,7 @@ void Elections::onTimeoutNow(Envelope envelope) {
   if (isInDoubt && !heldTimeoutNow_) log_.testDisk();
   if (isInDoubt || heldTimeoutNow_) {
     heldTimeoutNow_ = std::move(envelope);
-    transferEndsAt_ = host_.now() + server_.settings.electionTimeoutMax;
+    heldUntil_ = host_.now() + server_.settings.electionTimeoutMax;
   } else {
     step_(std::move(envelope));
   }

@@ -57,7 +57,7 @@ class Elections {
   LogQueue& log_;
   Step step_;
   std::optional<Envelope> heldTimeoutNow_ = {};  // during the test of the disk
-  Time transferEndsAt_ = {};                     // by then, its leader has given up
+  Time heldUntil_ = {};                          // by then, its leader has given up
   CrashDetector crashes_;
   TieBreaker ties_{host_, server_};
   Time hadLeaderAt_ = host_.now();  // the start time, until there is a leader

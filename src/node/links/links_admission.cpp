@@ -205,13 +205,14 @@ void Links::noteOwnCopy(const Handshake& handshake) {
                       hello.from.identity == roster_.self.identity &&
                       hello.from.address != roster_.self.address;
   const bool isProved = !host_.hasPassword() || handshake.proof() == Proof::Given;
-  if (!isCopy || !isProved || !callbacks_.hasMoved()) return;
+  if (!isCopy || !isProved) return;
+  reportOnce(event::PeerRefused{printableAddressOf(hello),
+                                "it is a second process of this member. Stop the one that runs "
+                                "from an earlier copy of the data directory"});
+  if (!callbacks_.hasMoved()) return;
   constexpr int timeoutsToMeetAgain = timeoutsUntilDisconnect + (2 * timeoutsBetweenDials);
   ownCopyAddress_ = printableAddressOf(hello);
   ownCopyRunsUntil_ = host_.now() + timeoutsToMeetAgain * settings_.electionTimeout;
-  reportOnce(event::PeerRefused{ownCopyAddress_,
-                                "it is a second process of this member. Stop the one that runs "
-                                "from an earlier copy of the data directory"});
 }
 
 bool Links::asksAsStandby(const MemberRecord& newcomer) const {

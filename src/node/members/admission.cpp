@@ -56,7 +56,8 @@ bool hasMoved(const Visit& it) {
 }
 bool hasRival(const Visit& it) { return isClaim(it) && it.hasAnsweringRival; }
 bool hasMovedTooSoon(const Visit& it) { return hasMoved(it) && it.mayStillAnswer; }
-bool mayMissOwnCopy(const Visit& it) {
+// A peer that lists the copy's address dials it, and so meets both.
+bool mayPeerMissCopy(const Visit& it) {
   if (it.ownCopyAddress.empty() || !it.hasSelfMoved || !hasMoved(it)) return false;
   const MemberRecord* listed = machine::find(it.hello.members, it.roster.self.id);
   return listed == nullptr || listed->address != it.ownCopyAddress;
@@ -158,7 +159,7 @@ constexpr auto rules = std::to_array<Rule>({
 
     // A peer stops one of two copies, if it meets both. After they all have moved, each copy may
     // find a peer of its own, and vote for another leader.
-    {mayMissOwnCopy, Deferred, "both have moved, and a second process of this member is running"},
+    {mayPeerMissCopy, Deferred, "both have moved, and a second process of this member is running"},
 
     // They must understand each other.
     {hasNoCommonProtocol, Refused,

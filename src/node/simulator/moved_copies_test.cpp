@@ -50,6 +50,7 @@ TEST_F(MovedCopies, OneThatComesAfterTheMoveStops) {
   timeline.run(5s);
   start(clone, {first, second, third});
   EXPECT_TRUE(stops(*clone));
+  EXPECT_TRUE(first->hasReported(clone->settings.address + ": it is a second process"));
   EXPECT_TRUE(first->isUp() && first->status().leader);
 }
 

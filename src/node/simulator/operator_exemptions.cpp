@@ -85,13 +85,14 @@ void OperatorJudge::checkSecondCluster(const Process& leader, bool needsVotes) {
   };
   const History* first = present_[leader.key()];
   const std::optional<std::uint64_t> founder = leader.volume.lineage.founder;
-  for (const Process* it : needsVotes&& first ? witnessesOf(*first) : Witnesses()) {
+  const Witnesses witnesses = needsVotes && first != nullptr ? witnessesOf(*first) : Witnesses();
+  for (const Process* it : witnesses) {
     if (!isInReach(it)) continue;
     if (!founder || it->volume.lineage.founder.value_or(*founder) == *founder)
       return timeline_.fail(leads + "it can reach a running majority of the first");
     // It has never been a member of the first, which so cannot stop it. Each has data of its own.
     if (std::ranges::count(status.alarms, Error::Code::OtherCluster, &Alarm::code) == 0)
-      return timeline_.fail(leads + "it has raised no alarm about the first");
+      return timeline_.fail(leads + "it has raised no alarm about another");
   }
   isOver_ = true;  // nothing tells whom a member follows
   exempt(secondCluster);
