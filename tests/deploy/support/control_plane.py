@@ -16,7 +16,7 @@ from deploy.support import kubelet
 from deploy.support.kubelet import CORE
 from support import manual
 from support.conda import installed
-from support.process import ROOT, ProcessTest, isolate, outside, until
+from support.process import ROOT, ProcessTest, isolate, until
 from support.skips import need
 
 SERVER = "https://127.0.0.1:6443"
@@ -32,8 +32,7 @@ class ControlPlaneTest(ProcessTest):
         need(shutil.which("ip"), "iproute2")
         if os.geteuid() != 0:
             self.skipTest("namespaces need root")
-        with outside():
-            programs = installed("control-plane")
+        programs = installed("control-plane")
         if not isolate():
             self.skipTest("this process may not make namespaces")
         super().setUp()
