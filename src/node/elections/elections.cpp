@@ -79,8 +79,9 @@ bool Elections::mayReceive(const Message& message) const {
 void Elections::deliver(Envelope envelope) {
   if (server_.id != ServerId{0}) liveness.onMessage(envelope);
   forgetLeaderIfItStands(envelope);
-  if (std::holds_alternative<TimeoutNow::Request>(envelope.message))
-    return onTimeoutNow(std::move(envelope));
+  // With `askFirst`, the server tests the disk itself, and keeps its term.
+  const auto* order = std::get_if<TimeoutNow::Request>(&envelope.message);
+  if (order != nullptr && !order->askFirst) return onTimeoutNow(std::move(envelope));
   if (const auto* request = std::get_if<PreVote::Request>(&envelope.message))
     return ties_.onAnswered(*request, step_(envelope));
   const bool isAnswer = std::holds_alternative<PreVote::Response>(envelope.message);

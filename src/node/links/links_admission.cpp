@@ -201,7 +201,7 @@ void Links::noteDispute(const Hello& hello) {
 // A member may also have dialled itself. Two copies meet again when their connection has timed out.
 void Links::noteOwnCopy(const Handshake& handshake) {
   const Hello& hello = handshake.hello();
-  const bool isCopy = hello.cluster == roster_.cluster &&
+  const bool isCopy = roster_.self.id != ServerId{0} && hello.cluster == roster_.cluster &&
                       hello.from.identity == roster_.self.identity &&
                       hello.from.address != roster_.self.address;
   const bool isProved = !host_.hasPassword() || handshake.proof() == Proof::Given;

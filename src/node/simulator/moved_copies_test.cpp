@@ -1,4 +1,4 @@
-// All members move to new addresses, and one of them runs twice.
+// A member runs twice, at addresses that no cluster has recorded.
 #include "node/simulator/fixture.h"
 
 namespace raft::node::simulator::moved_copies_test {
@@ -52,6 +52,23 @@ TEST_F(MovedCopies, OneThatComesAfterTheMoveStops) {
   EXPECT_TRUE(stops(*clone));
   EXPECT_TRUE(first->hasReported(clone->settings.address + ": it is a second process"));
   EXPECT_TRUE(first->isUp() && first->status().leader);
+}
+
+using EmptyCopies = Simulated;
+
+// Neither copy is the earlier one, so the advice for a member's second process would mislead.
+TEST_F(EmptyCopies, AreToldToEmptyOneAndNothingElse) {
+  const std::vector<std::string> list{cluster.newAddress(), cluster.newAddress()};
+  SimulatedMember& original = cluster.newMember();
+  original.settings.address = list[0];
+  original.settings.bootstrap = list;
+  ASSERT_TRUE(original.start());
+  timeline.run(1s);
+  SimulatedMember& copy = cluster.copyOf(original);
+  copy.settings.address = list[1];
+  ASSERT_TRUE(copy.start());
+  EXPECT_TRUE(eventually([&] { return original.hasReported("Empty it."); }));
+  EXPECT_FALSE(original.hasReported("a second process"));
 }
 
 }  // namespace
