@@ -74,10 +74,10 @@ bool CauseJudge::hasCause(const SimulatedMember& member, Error::Code code) {
              member.serviceSettings.budgets.pendingReads < Budgets().pendingReads;
     case OtherCluster:
     case AddressTaken:
+    case Replaced: return hasMixUp_ && isDisturbed;
     case Duplicate:
-    case Replaced:
     case Stale:
-    case MixedHistories: return hasMixUp_ && isDisturbed;
+    case MixedHistories: return hasCopy_ && isDisturbed;
     case StandbyRefused:
       return isDisturbed || std::ranges::any_of(cluster_.members, [](const SimulatedMember& it) {
                return it.settings.maxVersion.has_value();
@@ -96,7 +96,8 @@ bool CauseJudge::hasCause(const SimulatedMember& member, Error::Code code) {
 void CauseJudge::beforeStart(SimulatedMember& member) { look(member); }
 
 void CauseJudge::beforeTurn(const SimulatedMember& member) {
-  const bool mayLoad = look(member).fetch || member.store.hasFailedSync || hasMixUp_;
+  const Given& given = look(member);
+  const bool mayLoad = given.fetch || given.copy || member.store.hasFailedSync;
   if (member.store.syncs && member.store.rewrites != 0 && !mayLoad)
     timeline_.fail(member.name() + " rewrites its store, although no sync has failed");
 }

@@ -12,10 +12,15 @@ class CauseJudge final : public Judge {
  public:
   explicit CauseJudge(Cluster& cluster) : cluster_(cluster) {}
 
-  // The operator has copied, emptied or moved a directory, or has given a wrong list.
+  // The operator has emptied or moved a directory, or has given a wrong list.
   void onMixUp() {
     hasMixUp_ = true;
     timeline_.disturb();
+  }
+  // That member has got a copy of a directory, or an ID that another directory may have.
+  void onCopy(const SimulatedMember& member) {
+    given_[member.number()].copy = hasCopy_ = true;
+    onMixUp();
   }
   // The operator or a fault has deleted or changed a file of that member.
   void onDamage(const SimulatedMember& member) { given_[member.number()].damage = true; }
@@ -36,6 +41,7 @@ class CauseJudge final : public Judge {
  private:
   // What has happened to a member.
   struct Given {
+    bool copy = false;
     bool damage = false;
     bool fetch = false;
     // When it has last had these.
@@ -53,6 +59,7 @@ class CauseJudge final : public Judge {
   Timeline& timeline_ = cluster_.timeline;
   std::map<std::uint32_t, Given> given_ = {};
   bool hasMixUp_ = false;
+  bool hasCopy_ = false;
 };
 
 }  // namespace raft::node::simulator

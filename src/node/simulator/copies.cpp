@@ -24,7 +24,7 @@ void Copies::cloneWithOtherPassword() {
   SimulatedMember& clone = cluster_.copyOf(original);
   clone.settings.address = cluster_.newAddress();
   clone.password = "staging";
-  swarm_.causes.onMixUp();
+  swarm_.causes.onCopy(clone);
   // No peer accepts it, so only the original can stop it: by its folder, or as a rival.
   const auto isInherited = [](Error::Code code) {
     return code == Error::Code::Removed || code == Error::Code::NeedsUpgrade;
@@ -64,7 +64,7 @@ void Copies::rollBackDuringBootstrap() {
     for (const auto& [name, bytes] : member.folder.files()) member.folder.erase(name);
     for (const auto& [name, bytes] : files) member.folder.put(name, bytes);
     timeline_.note(member.name() + " is rolled back");
-    swarm_.causes.onMixUp();
+    swarm_.causes.onCopy(member);
   });
 }
 
@@ -109,7 +109,7 @@ void Copies::checkRollback(bool losesLeader) {
 }
 
 void Copies::expectStop(SimulatedMember& copy, Error::Code code) {
-  swarm_.causes.onMixUp();
+  swarm_.causes.onCopy(copy);
   if (!copy.start()) return timeline_.fail(copy.name() + " does not start");
   timeline_.runUntil([&] { return !copy.isUp(); }, 15s);
   if (copy.status().problemCode != code)

@@ -27,10 +27,9 @@ Settings drawOperatorsSettings(Random random) {
 Operator::Operator(std::uint64_t seed)
     : cluster_(seed, 0, drawOperatorsSettings(Random::stream(seed, 2, 0))),
       swarm_(cluster_, seed, Profile::Operator) {
-  swarm_.causes.onMixUp();
   while (pool_.size() < addressesInPool) pool_.push_back(cluster_.newAddress());
-  configurations_[0].list.assign(pool_.begin(),
-                                 pool_.begin() + drawFounders(seed, Profile::Operator));
+  plan_.assign(pool_.begin(), pool_.begin() + drawFounders(seed, Profile::Operator));
+  configurations_[0].list = plan_;
   configurations_[1].list = drawList();
   constexpr std::array passwords{"", "one", "other"};
   for (const Side side : {Side::Production, Side::Staging}) {
@@ -158,6 +157,9 @@ void Operator::launch(Volume& volume) {
   const bool isEmpty = !readRosterFile(member.folder).value_or(std::nullopt);
   if (isEmpty && readRosterFile(member.folder))
     volume.lineage = {volume.lineage.side};  // as after a wipe
+  if (isEmpty && !settings.cluster.empty()) swarm_.causes.onCopy(member);
+  const bool isAsPlanned = volume.lineage.side == Side::Production && settings.bootstrap == plan_;
+  if (!isAsPlanned) swarm_.causes.onMixUp();
   if (const Result<> started = member.start(); !started)
     return judge_.refused(volume, started.error().code, started.error().message);
   Lineage& lineage = volume.lineage;
@@ -187,6 +189,7 @@ void Operator::overwrite(Volume& volume, const Copy& copy) {
   for (const auto& [name, bytes] : copy.files)
     swarm_.strikes("unsynced copies") ? folder.putUnsynced(name, bytes) : folder.put(name, bytes);
   volume.member.store = copy.store;
+  swarm_.causes.onCopy(volume.member);
   if (copy.lineage.lacksFile) swarm_.causes.onDamage(volume.member);
   volume.lineage = copy.lineage;
   volume.lineage.hasGivenId = true;
@@ -213,6 +216,7 @@ bool Operator::tryToRecover(Volume& volume, bool mustRetire) {
   if (done && retires) judge_.retirements().ordered(old, volume.lineage.side, *done);
   timeline_.note(words(volume.member.name(), " is recovered", retires ? ", as the successor" : ""));
   ++timeline_.counters["recoveries"];
+  swarm_.causes.onCopy(volume.member);  // the old cluster has this member, too
   // The cluster is new, but the directory keeps the identity that its copies have.
   volume.lineage.entries = {StoredEntry{}};
   volume.lineage.promises = {};
@@ -279,6 +283,7 @@ void Operator::putBack(Volume& volume) {
 void Operator::wipe(Volume& volume) {
   stop(volume);
   timeline_.note(volume.member.name() + " is wiped");
+  swarm_.causes.onMixUp();
   std::ignore = volume.member.folder.sync();  // so that no removed file returns
   for (const auto& [name, bytes] : volume.member.folder.files()) volume.member.folder.erase(name);
   volume.member.store.commits = {{.firstState = cluster_.checks.firstState}};
@@ -304,6 +309,7 @@ void Operator::move(Volume& volume) {
   if (!isFree(address)) return;
   stop(volume);
   volume.member.settings.address = address;
+  swarm_.causes.onMixUp();
 }
 
 // An empty directory or any copy. Only another password tells a clone from a move.
@@ -312,6 +318,7 @@ void Operator::startElsewhere(Volume& volume) {
   if (!isFree(address) || volumes_.size() == maxVolumes) return;
   const Side side = volume.lineage.side;
   Volume& added = newVolume(side, address);
+  swarm_.causes.onMixUp();
   if (!copies_.empty() && !timeline_.oneIn(3)) overwrite(added, timeline_.oneOf(copies_));
   const auto& [one, other] = configurations_;
   if (!one.password.empty() && !other.password.empty() && one.password != other.password)

@@ -95,6 +95,7 @@ class Operator {
   Nemesis nemesis_{swarm_};
   OperatorJudge judge_{timeline_};
   std::vector<std::string> pool_ = {};
+  std::vector<std::string> plan_ = {};                // production's first list
   std::array<Configuration, 2> configurations_ = {};  // by Side
   std::deque<Volume> volumes_ = {};
   std::vector<Copy> copies_ = {};

@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::string_view takenEntries = "exempt: the operator has taken promised entries";
 constexpr std::string_view secondCluster = "exempt: copies that reach no member form a cluster";
+constexpr std::string_view twoFounders = "exempt: two lone founders have had one address";
 constexpr std::string_view reusedTerm = "exempt: two histories have used one term";
 constexpr std::string_view wrongList = "exempt: an empty member's list leads to the other cluster";
 constexpr std::string_view aheadOfCopy = "exempt: a member is ahead of a leader from a copy";
@@ -95,7 +96,7 @@ void OperatorJudge::checkSecondCluster(const Process& leader, bool needsVotes) {
       return timeline_.fail(leads + "it has raised no alarm about another");
   }
   isOver_ = true;  // nothing tells whom a member follows
-  exempt(secondCluster);
+  exempt(std::ranges::any_of(witnesses, isInReach) ? twoFounders : secondCluster);
 }
 
 // A member acknowledges an entry that it does not store. Only the leader of a term knows what it
@@ -160,13 +161,20 @@ bool OperatorJudge::isAhead(const Process& process) const {
   });
 }
 
+// Whether another directory of its member has promised a term or an entry that it has not.
+bool OperatorJudge::isBehind(const Process& process) const {
+  const Promises& own = process.promises();
+  return std::ranges::any_of(processes_, [&](const Process& it) {
+    const Promises& other = it.promises();
+    return it.isTwinOf(process) &&
+           (other.term > own.term ||
+            sharedLength(other.entries, own.entries) < other.entries.size());
+  });
+}
+
 bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) {
-  const auto hasTwin = [&](const Process& one) {
-    return one.cluster == process.cluster &&
-           std::ranges::any_of(processes_, [&](const Process& it) {
-             return it.cluster == one.cluster && it.id == one.id && it.directory != one.directory;
-           });
-  };
+  const bool hasTwin =
+      std::ranges::any_of(processes_, [&](const Process& it) { return it.isTwinOf(process); });
   // A member with `bootstrap` replaces the one whose address it has got, also a founder that has
   // yet to start, or to hear of the founding.
   const auto hasSharedAddress = [&](const Process& own) {
@@ -186,14 +194,14 @@ bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) {
   if (code == Error::Code::Stale && process.hasRetired) return true;
   switch (code) {
     case Error::Code::Stale:
-      if (hasTwin(process)) return true;
+      if (process.wasBehind) return true;
       if (process.wasAhead) exempt(aheadOfCopy);
       return process.wasAhead;
-    case Error::Code::Duplicate: return hasTwin(process);
+    case Error::Code::Duplicate: return hasTwin;
     case Error::Code::Replaced:
       // An empty member has no id yet, but a copy may have its identity.
       if (process.cluster == 0) return process.volume.lineage.isCopied;
-      return hasTwin(process);
+      return hasTwin;
     case Error::Code::Removed:
       return removals_.contains({process.cluster, process.id}) ||
              std::ranges::any_of(processes_, hasSharedAddress);

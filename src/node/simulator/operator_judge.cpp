@@ -47,6 +47,8 @@ void OperatorJudge::started(Volume& volume) {
     noteAdmission(process);
     noteKeptCommits(process);
     process.wasAhead = isAhead(process);
+    process.wasBehind = isBehind(process);
+    process.lastPromises = process.promises();
     process.endedAt = timeline_.now();
     const Status last = process.volume.member.status();
     process.hasRetired = last.problem.contains("has retired");
@@ -65,9 +67,10 @@ void OperatorJudge::refused(const Volume& volume, Error::Code code, const std::s
   if (isOver_ || lineage.entries.empty() || !lineage.lastProcess) return;
   // Without the record of its first store, a member cannot tell that store from another.
   if (lineage.lacksFirstStore && message.contains("has data of its own")) return;
-  if (isAboutFiles(code) ? lineage.lacksFile
-                         : hasCauseToStop(processes_[*lineage.lastProcess], code))
-    return;
+  const Process& last = processes_[*lineage.lastProcess];
+  // A duplicate marks its directory as stale, too.
+  if (code == Error::Code::Stale && hasCauseToStop(last, Error::Code::Duplicate)) return;
+  if (isAboutFiles(code) ? lineage.lacksFile : hasCauseToStop(last, code)) return;
   timeline_.fail(volume.member.name() + " refuses its directory without cause: " + message);
 }
 

@@ -69,13 +69,19 @@ class OperatorJudge {
     bool hasStepped = false;
     bool hasRetired = false;  // the RetirementJudge checks that
     bool wasAhead = false;    // when it ended
-    Term firstLastTerm = 0;   // the log's last term at the start
+    bool wasBehind = false;   // likewise
+    Promises lastPromises = {};
+    Term firstLastTerm = 0;  // the log's last term at the start
     const History* history = nullptr;
     Time inHistorySince = {};
     const Process* refusesFor = nullptr;              // a member of another cluster
     std::deque<std::pair<Time, Index>> commits = {};  // of the last second
 
     bool isUp() const { return endedAt == Time::max(); }
+    const Promises& promises() const { return isUp() ? volume.lineage.promises : lastPromises; }
+    bool isTwinOf(const Process& other) const {
+      return cluster == other.cluster && id == other.id && directory != other.directory;
+    }
     ClusterKey key() const { return {cluster, side}; }
   };
   struct Leadership {
@@ -114,6 +120,7 @@ class OperatorJudge {
   void checkLastCopy(const Process& process, std::size_t firstDeleted, const Leadership* sender);
   bool hasRivalsEntry(const Process& process, const Leadership& leadership) const;
   bool isAhead(const Process& process) const;
+  bool isBehind(const Process& process) const;
   bool hasCauseToStop(const Process& process, Error::Code code);
   void exempt(std::string_view why);
 
