@@ -80,7 +80,9 @@ wal::Result<> checkMemberFile(wal::Folder& folder, std::uint64_t identity) {
 // The member must not overwrite another's files. And a new log replaces only the segments up to
 // `last`, which is 0 in a folder that has moved.
 bool mayRepairLog(wal::Folder& folder, std::uint64_t identity, std::uint64_t last) {
-  const auto file = readRosterFile(folder).value_or(std::nullopt);
+  const auto read = readRosterFile(folder);
+  if (!read && !read.error().isDamage()) return false;  // it may be another user's
+  const std::optional<RosterFile> file = read.value_or(std::nullopt);
   if (file && file->roster.self.identity != identity) return false;
   const auto names = folder.list();
   return names && std::ranges::none_of(*names, [&](const std::string& name) {

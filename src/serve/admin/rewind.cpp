@@ -133,7 +133,10 @@ int runRewind(const RewindFlags& flags) {
   if (std::error_code ignored;
       std::filesystem::equivalent(flags.data, place->folder->pathOf("."), ignored))
     return reportBadInput(path + " is in the data directory. Write the backup elsewhere.");
-  if (place->folder->openToRead(place->name))  // it may be the last copy of another state
+  std::error_code error;
+  const bool exists = std::filesystem::exists(place->folder->pathOf(place->name), error);
+  if (error) return reportBadInput("Cannot look for " + path + ": " + error.message() + ".");
+  if (exists)  // it may be the last copy of another state
     return reportBadInput(path + " exists already. Choose another name, or remove it.");
   for (int attempt = 1;; ++attempt) {
     auto cpus = CpuHistory::read(**folder);
