@@ -24,7 +24,8 @@ enum class FileKind : std::uint8_t {
   CopiedTo,
   Cpu,
   Initial,
-  StoreFailed,
+  StoreFailed,  // 0.16.0 made it before each sync, hence its name
+  StoreSpare,
   StoreSeeded,
   StoreUncopied,
   StoreMarked,

@@ -9,7 +9,7 @@
 
 namespace raft::node {
 
-// By default, all are needed.
+// By default, all are needed. Storage, a start and a recovery each say what they can spare.
 struct NeededFiles {
   std::uint64_t firstRetired = 0;  // for a follower, or as history
   std::vector<std::uint64_t> uselessSegments =

@@ -166,7 +166,7 @@ wal::Result<std::uint64_t> bootstrapAlone(wal::Folder& folder, Survivor& survivo
   result = removeObsolete(folder, {.firstRetired = UINT64_MAX});
   if (result) result = writeRosterFile(folder, {roster});
   if (!result) return std::unexpected(result.error());
-  // A start does this again.
+  // If this fails, the running member removes them.
   std::ignore = removeObsolete(folder, {.firstSnapshot = mark.index, .lastSnapshot = mark.index});
   if (!commitsFirst) commitStore(folder, survivor.state, mark);
   return roster.cluster;

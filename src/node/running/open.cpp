@@ -191,7 +191,8 @@ wal::Result<> persistStart(Recovered& recovered, Host& host, std::uint64_t sessi
 // Requires that the member file is durable.
 wal::Result<> beginStore(const Settings& settings, Host& host, Recovered& it) {
   if (!it.state.machine().keepsState()) return {};
-  if (wal::Result<> removed = forgetBegunSync(it.directory.folder()); !removed) return removed;
+  if (wal::Result<> ready = prepareForFailedSync(it.directory, it.state.machine()); !ready)
+    return ready;
   if (!it.log.state().snapshot.exists()) {
     wal::Result<> adopted =
         adoptStore(it.directory, it.state, it.resumed.isFirstState, warningAt(host));

@@ -24,6 +24,7 @@ struct StoreFile {
   bool isSeeded = false;    // a new store has the first state
   bool tellsOfData = true;  // the class has hasData()
   bool failsNextSync = false;
+  bool syncsInCommits = false;  // as at a checkpoint, so a commit may be the sync that fails
   // A sync has failed. All commits but the first are in the page cache alone, and no later sync
   // saves them, until a load writes the store anew.
   bool isOnlyCached = false;
@@ -112,17 +113,25 @@ class Syncing : public Base {
  public:
   using Base::Base;
 
+  void commit(const Mark& mark) {
+    Base::commit(mark);
+    if (this->file().syncsInCommits) failIfDue();
+  }
   void sync(const Mark& mark) {
     RAFT_ASSERT(mark == this->storedMark(), "a store is synced at its last commit");
     this->file().onCall(StoreCall::Sync);
-    if (std::exchange(this->file().failsNextSync, false)) {
-      this->file().isOnlyCached = this->file().hasFailedSync = true;
-      throw std::runtime_error("the disk has failed");
-    }
+    failIfDue();
     if (this->file().isOnlyCached) return;
     std::vector<Contents>& commits = this->file().commits;
     commits.erase(commits.begin(), commits.end() - 1);
     this->file().hasSynced = true;
+  }
+
+ private:
+  void failIfDue() {
+    if (!std::exchange(this->file().failsNextSync, false)) return;
+    this->file().isOnlyCached = this->file().hasFailedSync = true;
+    throw std::runtime_error("the disk has failed");
   }
 };
 

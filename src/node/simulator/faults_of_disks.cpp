@@ -22,10 +22,20 @@ void Nemesis::failDisk() {
   endDiskFaultLater(member, isSync ? " may fail a sync" : " may fail a write");
 }
 
-void Nemesis::failStoreSync() {
+void Nemesis::failStoreSync() { failStore(victim(), false); }
+
+// A lack of room is a common cause of it.
+void Nemesis::failStoreCommit() {
   SimulatedMember& member = victim();
   if (!member.keepsState || !member.store.syncs) return;
+  if (timeline_.oneIn(2)) useUpInodesOf(member);
+  failStore(member, true);
+}
+
+void Nemesis::failStore(SimulatedMember& member, bool inCommit) {
+  if (!member.keepsState || !member.store.syncs) return;
   member.store.failsNextSync = true;
+  member.store.syncsInCommits = inCommit;
   swarm_.countIfRises([&member] { return member.store.hasFailedSync ? 1U : 0U; });
   timeline_.after(drawDuration(member.name() + "'s store may fail a sync"),
                   [&member] { member.store.failsNextSync = false; });
@@ -47,8 +57,9 @@ void Nemesis::shrinkDisk() {
                   [&member] { member.folder.setCapacity(UINT64_MAX); });
 }
 
-void Nemesis::useUpInodes() {
-  SimulatedMember& member = victim();
+void Nemesis::useUpInodes() { useUpInodesOf(victim()); }
+
+void Nemesis::useUpInodesOf(SimulatedMember& member) {
   member.folder.setCapacity(member.folder.usedBytes() + (4 << 20),
                             member.folder.files().size() + timeline_.random.below(2));
   endDiskFaultLater(member, " runs out of inodes");

@@ -1,4 +1,5 @@
 // The state machine of a simulated member, and what a crash does to its store.
+#include "node/directory/file_kinds.h"
 #include "node/offline/rescue.h"
 #include "node/simulator/member.h"
 
@@ -66,7 +67,11 @@ bool SimulatedMember::survives(const std::function<void()>& work) {
   if (!mayFail || store.failsNextSync) timeline_.fail(name() + " stops without cause: " + why);
   timeline_.note(name() + ": " + why);
   // No program can record a failure if it is killed at once, so such a crash empties the cache.
-  if (folder.isPowerCut()) ++timeline_.counters["exempt: a crash before a failed sync's record"];
+  if (folder.isPowerCut()) {
+    ++timeline_.counters["exempt: a crash before a failed sync's record"];
+  } else if (!folder.files().contains(fileName(FileKind::StoreFailed))) {
+    timeline_.fail(name() + " leaves no record of a failed sync");
+  }
   crash(folder.isPowerCut() ? Crash::PowerCut : Crash::Kill);
   return false;
 }

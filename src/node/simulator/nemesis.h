@@ -59,9 +59,12 @@ class Nemesis {
   // faults_of_disks.cpp
   void failDisk();
   void failStoreSync();
+  void failStoreCommit();
+  void failStore(SimulatedMember& member, bool inCommit);
   void fillDisk();
   void shrinkDisk();
   void useUpInodes();
+  void useUpInodesOf(SimulatedMember& member);
   void endDiskFaultLater(SimulatedMember& member, const std::string& what);
   void slowDisk();
   void failRead();

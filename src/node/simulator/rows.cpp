@@ -131,6 +131,7 @@ const Row Rows::faults_[] = {
   {"kill in a store",          { 60,  40,   0,  40,   0,   0}, &Nemesis::killInStore, onDisk},
   {"kill in a sync",           { 40, 100,   0,  40,   0,   0}, &Nemesis::killInSync, onDisk},
   {"failed sync of a store",   { 50,   0,   0,  80,   0,   0}, &Nemesis::failStoreSync, onDisk},
+  {"failed sync in a commit",  { 30,   0,   0,  40,   0,   0}, &Nemesis::failStoreCommit, onDisk},
   {"foreign store",            {  0,   0,   0,  80,   0,   0}},
   {"long apply",               { 50,   0,   0,   0,   0,   0}, &Faults::applyLong},
   {"corrupted state",          { 50,   0,   0,   0,   0,   0}, &Faults::corruptOne},

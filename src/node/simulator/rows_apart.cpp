@@ -50,7 +50,7 @@ constexpr auto pairsApart = std::to_array<Apart>({
      {"stop", "drill"},
      "any directory of the operator may found a cluster, so all get the data: seeded stores"},
     {{"seeded stores"},
-     {"kill in a sync", "failed sync of a store"},
+     {"kill in a sync", "failed sync in a commit"},
      "a class with sync() takes no seed"},
     {{"other size"}, {"reverted volume"}, "that sequence is one of three members"},
     {{"plain class"}, {"corrupted state"}, "only a digest can show it"},

@@ -85,6 +85,22 @@ TEST_F(SeededStore, AStoreMayFallBackToItsSeedAlsoInAnOlderDirectory) {
   expectJoin(first, 7);
 }
 
+TEST_F(SeededStore, NoFailedOpenOrListingLetsAMemberStartWithALostStore) {
+  cluster.useBootstrap();
+  found(7);
+  first.crash(Crash::Kill);
+  std::uint64_t skipped = 0;
+  for (bool hasFailed = true; hasFailed; ++skipped) {
+    first.folder.forgetFailures();
+    first.folder.failNextLookup(skipped);
+    ASSERT_FALSE(fill(first, 0).start()) << "after " << skipped << " lookups";
+    hasFailed = !first.folder.failedReads().empty();
+  }
+  EXPECT_GT(skipped, 3U);
+  first.folder.cancelFailures();
+  expectJoin(first, 7);
+}
+
 TEST_F(SeededStore, ARecoveryNeedsTheSeed) {
   cluster.useBootstrap();
   found(7);

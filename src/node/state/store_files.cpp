@@ -10,23 +10,27 @@ namespace raft::node {
 
 namespace {
 
-// A disk that has failed a sync may have no room for a new file, so each sync prepares its record.
+// It exists only while a sync runs, so a report of a hang that comes late finds nothing to rename.
 std::string preparedRecord() {
   return words(fileName(FileKind::StoreFailed), wal::unfinishedSuffix);
 }
 
-bool publishPreparedRecord(wal::Folder& folder) {
-  return folder.rename(preparedRecord(), fileName(FileKind::StoreFailed)).has_value();
+bool becomesRecord(wal::Folder& folder, const std::string& name) {
+  return folder.rename(name, fileName(FileKind::StoreFailed)).has_value();
 }
 
-// The record need not be durable, since a power cut also ends the page cache.
+// The record need not be durable, since a power cut also ends the page cache. A disk that has
+// failed a sync may have no room for a new file, so the spare takes the record's name.
 class RecordUnlessDone {
  public:
   explicit RecordUnlessDone(wal::Folder& folder) : folder_(folder) {}
   RecordUnlessDone(const RecordUnlessDone&) = delete;
   ~RecordUnlessDone() {
-    for (int tries = 0; !isDone && tries < 3; ++tries)
-      isDone = publishPreparedRecord(folder_) || setMarker(folder_, FileKind::StoreFailed);
+    for (int tries = 0; !isDone && tries < 3; ++tries) {
+      isDone = becomesRecord(folder_, preparedRecord()) ||
+               becomesRecord(folder_, fileName(FileKind::StoreSpare)) ||
+               setMarker(folder_, FileKind::StoreFailed);
+    }
   }
   bool isDone = false;
 
@@ -41,7 +45,7 @@ wal::Result<std::uint64_t> syncStore(wal::Folder& folder, machine::ReplicatedSta
   if (const auto file = folder.create(preparedRecord()); !file)
     return std::unexpected(file.error());
   recordIfThrows(folder, state.machine(), [&] { state.sync(mark); });
-  wal::Result<> ended = forgetBegunSync(folder);  // first, so that nobody publishes it
+  wal::Result<> ended = folder.remove(preparedRecord());  // first, so that nobody publishes it
   if (ended) ended = setMarker(folder, FileKind::StoreFailed, false);
   if (ended) ended = setMarker(folder, FileKind::StoreMarked);
   if (!ended) return std::unexpected(ended.error());
@@ -61,9 +65,12 @@ void commitStore(wal::Folder& folder, machine::ReplicatedState& state, const Mar
   recordIfThrows(folder, state.machine(), [&] { state.commit(mark); });
 }
 
-void recordHangingSync(wal::Folder& folder) { publishPreparedRecord(folder); }
+void recordHangingSync(wal::Folder& folder) { becomesRecord(folder, preparedRecord()); }
 
-wal::Result<> forgetBegunSync(wal::Folder& folder) { return folder.remove(preparedRecord()); }
+wal::Result<> prepareForFailedSync(Directory& directory, const machine::Machine& machine) {
+  if (wal::Result<> removed = directory.folder().remove(preparedRecord()); !removed) return removed;
+  return machine.syncs() ? directory.setMarker(FileKind::StoreSpare) : wal::Result<>();
+}
 
 bool hasFailedSync(const Directory& directory, const machine::Machine& machine) {
   return machine.syncs() && directory.has(FileKind::StoreFailed);

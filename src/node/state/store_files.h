@@ -21,8 +21,8 @@ void recordIfThrows(wal::Folder& folder, const machine::Machine& machine,
 void commitStore(wal::Folder& folder, machine::ReplicatedState& state, const Mark& mark);
 // A running syncStore() counts as failed until it succeeds. Any thread may call this.
 void recordHangingSync(wal::Folder& folder);
-// Removes what a kill within syncStore() has left.
-wal::Result<> forgetBegunSync(wal::Folder& folder);
+// For a start. Removes what a kill within syncStore() has left, and sets FileKind::StoreSpare.
+wal::Result<> prepareForFailedSync(Directory& directory, const machine::Machine& machine);
 // Whether the last sync() has failed, or may have. The store's data may then be in the page cache
 // alone, whatever later syncs say. So only a whole snapshot may replace the log.
 bool hasFailedSync(const Directory& directory, const machine::Machine& machine);

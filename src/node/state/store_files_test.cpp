@@ -38,5 +38,14 @@ TEST_F(FailedSync, AnExceptionFromCommitCountsDespiteAFailingDisk) {
   EXPECT_TRUE(isRecorded());
 }
 
+TEST_F(FailedSync, AnExceptionFromCommitCountsOnADiskWithoutRoomForAFile) {
+  Directory directory = Directory::list(folder).value();
+  ASSERT_TRUE(prepareForFailedSync(directory, machine));
+  folder.setCapacity(0, folder.files().size());
+  file.onCall = [](simulator::StoreCall) { throw std::runtime_error("a checkpoint has failed"); };
+  EXPECT_ANY_THROW(commitStore(folder, state, Mark()));
+  EXPECT_TRUE(isRecorded());
+}
+
 }  // namespace
 }  // namespace raft::node::store_files_test

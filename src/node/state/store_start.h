@@ -18,7 +18,11 @@ struct StoreFacts {
     InLog,    // this member's, from the snapshot on
     Beyond,   // this member's, of an entry that the log lacks
   };
-  enum class Snapshot : std::uint8_t { None, Bare, Whole };
+  enum class Snapshot : std::uint8_t {
+    None,
+    Bare,   // only a header, since the store was synced
+    Whole,  // with the state
+  };
 
   // The class.
   bool keepsState = false;
@@ -47,12 +51,12 @@ struct StoreFacts {
 
 struct StoreVerdict {
   enum class Action : std::uint8_t {
-    Resume,       // from its mark
-    Load,         // the snapshot
-    CopyAndLoad,  // see copyStore()
-    Begin,        // the whole log is applied to it; adoptStore() may first copy it
-    CopyAndBegin,
-    Found,  // its data is the cluster's first state
+    Resume,        // from its mark
+    Load,          // the snapshot
+    CopyAndLoad,   // see copyStore()
+    Begin,         // the whole log is applied to it; adoptStore() may first copy it
+    CopyAndBegin,  // in a recovery, which does not call adoptStore()
+    Found,         // its data is the cluster's first state
     Refuse,
   };
   Action action;
