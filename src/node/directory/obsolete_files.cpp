@@ -27,13 +27,19 @@ const char* whyObsolete(std::string_view name, const NeededFiles& needed) {
 }
 
 wal::Result<> removeObsolete(wal::Folder& folder, const NeededFiles& needed) {
-  const auto names = folder.list();
-  if (!names) return std::unexpected(names.error());
-  for (const std::string& name : *names) {
-    if (whyObsolete(name, needed) == nullptr) continue;
-    if (wal::Result<> removed = folder.remove(name); !removed) return removed;
-  }
-  return {};
+  auto names = folder.list();
+  return names ? removeObsolete(folder, needed, *names) : std::unexpected(names.error());
+}
+
+wal::Result<> removeObsolete(wal::Folder& folder, const NeededFiles& needed,
+                             std::vector<std::string>& names) {
+  wal::Result<> removed;
+  std::erase_if(names, [&](const std::string& name) {
+    if (!removed || whyObsolete(name, needed) == nullptr) return false;
+    removed = folder.remove(name);
+    return removed.has_value();
+  });
+  return removed;
 }
 
 }  // namespace raft::node

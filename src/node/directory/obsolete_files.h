@@ -1,6 +1,7 @@
 // Which retired segments and snapshots stay. The log removes or retires its live segments itself.
 #pragma once
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -27,5 +28,8 @@ struct NeededFiles {
 const char* whyObsolete(std::string_view name, const NeededFiles& needed);
 // Stops at the first error.
 wal::Result<> removeObsolete(wal::Folder& folder, const NeededFiles& needed);
+// The same for a caller that has listed the folder. `names` loses those that are removed.
+wal::Result<> removeObsolete(wal::Folder& folder, const NeededFiles& needed,
+                             std::vector<std::string>& names);
 
 }  // namespace raft::node

@@ -191,6 +191,25 @@ TEST_F(KeptHistory, GivesWayToAStart) {
   EXPECT_THAT(commandAt(entries[2]), HasSubstr("value"));
 }
 
+TEST_F(KeptHistory, AStartThatNeedsItsRoomIgnoresNoFailedListing) {
+  for (int i = 0; i < 3; ++i) writeAndCompact("value");
+  keeper->crash(Crash::Kill);
+  wal::MemoryFolder& folder = keeper->folder;
+  folder.erase(wal::reserveFileName);
+  const auto files = folder.files();
+  for (std::uint64_t skipped = 0; skipped == 0 || !folder.failedReads().empty(); ++skipped) {
+    for (const auto& [name, bytes] : folder.files()) folder.erase(name);
+    for (const auto& [name, bytes] : files) folder.put(name, bytes);
+    folder.setCapacity(folder.usedBytes());
+    folder.forgetFailures();
+    folder.failNextLookup(skipped);
+    if (!keeper->start()) continue;
+    EXPECT_THAT(folder.failedReads(), testing::Each(testing::Not(HasSubstr("listing")))) << skipped;
+    keeper->crash(Crash::Kill);
+  }
+  EXPECT_TRUE(keeper->hasReported("it needs the disk space"));
+}
+
 TEST_F(KeptHistory, DoesNotGrowByRestarts) {
   const Index first = writeAndCompact("first");
   const auto before = numbers(wal::retiredPrefix);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 #include <ranges>
+#include <set>
 #include <tuple>
 
 #include "node/directory/obsolete_files.h"
@@ -111,21 +112,25 @@ bool hasHistory(const Directory& directory, std::uint64_t identity, Index snapsh
 
 // It spares each snapshot that a log on the disk may name.
 std::optional<Index> removeOldestHistory(wal::Folder& folder, std::uint64_t identity) {
-  const auto before = folder.list();
+  auto names = folder.list();
   const auto logs = wal::listGenerations(folder, identity, {}, /*needsLiveLog=*/true);
-  if (!before || !logs || logs->empty()) return std::nullopt;
+  if (!names || !logs || logs->empty()) return std::nullopt;
   const bool isRetired =
       logs->size() > 1 && logs->front().segments.front().prefix == wal::retiredPrefix;
   const std::span<const wal::Generation> kept = std::span(*logs).subspan(isRetired ? 1 : 0);
   const Index base =
       std::ranges::min(kept | std::views::transform([](const auto& it) { return it.base.index; }));
-  wal::Result<> removed = removeObsolete(folder, {.firstRetired = kept.front().firstSegment()});
+  const std::size_t before = names->size();
+  wal::Result<> removed =
+      removeObsolete(folder, {.firstRetired = kept.front().firstSegment()}, *names);
   if (removed) removed = folder.sync();
-  if (removed) std::ignore = removeObsolete(folder, {.firstSnapshot = base});
-  if (folder.list().value_or(*before).size() == before->size()) return std::nullopt;
-  const auto snapshots =
-      wal::numbersIn(folder, wal::snapshotPrefix).value_or(std::vector<std::uint64_t>());
-  const auto next = std::ranges::lower_bound(snapshots, base.value);
+  if (removed) std::ignore = removeObsolete(folder, {.firstSnapshot = base}, *names);
+  if (names->size() == before) return std::nullopt;
+  std::set<std::uint64_t> snapshots;
+  for (const std::string& name : *names) {
+    if (const auto index = wal::numberInName(wal::snapshotPrefix, name)) snapshots.insert(*index);
+  }
+  const auto next = snapshots.lower_bound(base.value);
   return base == Index{0} || next == snapshots.end() ? base : Index{*next};
 }
 
