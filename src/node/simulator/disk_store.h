@@ -63,11 +63,11 @@ class OnDisk : public Base {
   }
   bool load(std::string_view bytes, MachineVersion version) {
     ++file_.loads;
-    if (!open_.mark.empty() && bytes.ends_with(open_.mark)) ++file_.rewrites;
+    const std::string_view savedMark = bytes.substr(bytes.rfind(' ') + 1);
+    if (!open_.mark.empty() && savedMark == open_.mark) ++file_.rewrites;
     if (!static_cast<Store&>(*this).load(bytes, version)) return false;
     isWrittenAnew_ = true;
-    if (file_.loadsAtOnce)
-      commit(file_.savesMark ? Mark::fromBytes(bytes.substr(bytes.rfind(' ') + 1)) : Mark());
+    if (file_.loadsAtOnce) commit(file_.savesMark ? Mark::fromBytes(savedMark) : Mark());
     open_.isInTransaction = true;
     file_.onCall(StoreCall::Load);
     return true;

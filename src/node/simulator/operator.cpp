@@ -155,6 +155,7 @@ void Operator::launch(Volume& volume) {
       ", password '", member.password, "'", listOf(", bootstrap", settings.bootstrap),
       listOf(", cluster", settings.cluster), listOf(", join", settings.join)));
   const bool isEmpty = !readRosterFile(member.folder).value_or(std::nullopt);
+  if (isEmpty && volume.lineage.lacksFile) swarm_.causes.onMixUp();
   if (isEmpty && readRosterFile(member.folder))
     volume.lineage = {volume.lineage.side};  // as after a wipe
   if (isEmpty && !settings.cluster.empty()) swarm_.causes.onCopy(member);

@@ -53,7 +53,7 @@ void OperatorJudge::checkRestore(const Leadership& leadership, const History& ab
                                 lost, ", which the operator has taken from no member"));
   }
   if (witnessesOf(abandoned).empty()) return exempt(takenEntries);
-  checkSecondCluster(leader, true);
+  checkSecondCluster(leader, &abandoned, true);
 }
 
 // Members know in memory alone what the others have stored. Returns those that do, or none unless
@@ -73,7 +73,8 @@ OperatorJudge::Witnesses OperatorJudge::witnessesOf(const History& history) cons
 }
 
 // Two leaders of one cluster run. An only voter leads before it can hear of the other.
-void OperatorJudge::checkSecondCluster(const Process& leader, bool needsVotes) {
+void OperatorJudge::checkSecondCluster(const Process& leader, const History* first,
+                                       bool needsVotes) {
   const std::string leads = leader.volume.member.name() + " leads a second cluster, although ";
   if (!ledger_.isForked(leader.key()))
     return timeline_.fail(leads + "no member has had two directories");
@@ -84,7 +85,6 @@ void OperatorJudge::checkSecondCluster(const Process& leader, bool needsVotes) {
     return it->password == leader.password && it->id != leader.id && knowsLeader &&
            std::ranges::count(status.members, it->settings.address, &MemberStatus::address) != 0;
   };
-  const History* first = present_[leader.key()];
   const std::optional<std::uint64_t> founder = leader.volume.lineage.founder;
   const Witnesses witnesses = needsVotes && first != nullptr ? witnessesOf(*first) : Witnesses();
   for (const Process* it : witnesses) {

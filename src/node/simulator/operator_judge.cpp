@@ -189,8 +189,12 @@ OperatorJudge::Leadership* OperatorJudge::leadershipOf(const Process& follower, 
 void OperatorJudge::noteLeader(Process& process, const Server& server) {
   Leadership* own = leadershipOf(process, server.currentTerm, server.id);
   if (own == nullptr || own->leader != &process) {
-    if (own != nullptr && own->leader->isUp() && own->leader->side == process.side)
-      return checkSecondCluster(process, server.configuration.allVoters().size() > 1);
+    if (own != nullptr && own->leader->isUp() && own->leader->side == process.side) {
+      // If its own history is the present one, the other leader's came first.
+      const History* first = present_[process.key()];
+      if (first == process.history && own->leader->history != nullptr) first = own->leader->history;
+      return checkSecondCluster(process, first, server.configuration.allVoters().size() > 1);
+    }
     own = &leaderships_.emplace_back(
         Leadership{&process, server.currentTerm, server.log.lastIndex()});
     own->founder = process.volume.lineage.founder;
@@ -233,7 +237,7 @@ OperatorJudge::History& OperatorJudge::historyOf(const Leadership& leadership) {
   const Process* last = present != nullptr ? present->leader : nullptr;
   if (last != nullptr && last != leadership.leader && last->isUp() &&
       last->id == leadership.leader->id && present->voters.size() == 1) {
-    checkSecondCluster(*leadership.leader, false);
+    checkSecondCluster(*leadership.leader, present, false);
     return *present;
   }
   if (present != nullptr && extends(leadership.entries, present->committed)) return *present;

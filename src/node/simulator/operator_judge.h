@@ -114,7 +114,7 @@ class OperatorJudge {
   // operator_exemptions.cpp
   void checkSide(Process& process);
   void checkRestore(const Leadership& leadership, const History& abandoned);
-  void checkSecondCluster(const Process& leader, bool needsVotes);
+  void checkSecondCluster(const Process& leader, const History* first, bool needsVotes);
   Witnesses witnessesOf(const History& history) const;
   void checkReusedTerm(const Process& process, const Leadership& leadership, Index matchIndex);
   void checkLastCopy(const Process& process, std::size_t firstDeleted, const Leadership* sender);
