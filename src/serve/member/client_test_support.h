@@ -82,6 +82,13 @@ struct FakeMember final : runtime::Member {
   bool ownsThisThread() const override { return true; }
 };
 
+struct IdlePort final : Host::Port {
+  void suspend() override {}
+  void resume() override {}
+  void refuse() override {}
+  std::error_code reopen() override { return {}; }
+};
+
 // For a part that only logs and draws seeds.
 struct IdleHost final : Host {
   Instant now() const override { return {}; }
@@ -89,7 +96,9 @@ struct IdleHost final : Host {
   void post(std::function<void()>) override { ADD_FAILURE(); }
   std::unique_ptr<Timer> newTimer() override { return nullptr; }
   void run(std::function<void()>, std::function<void()>) override { ADD_FAILURE(); }
-  Result<std::unique_ptr<Port>> listen(PortKind, Accept) override { return notDone("No port."); }
+  Result<std::unique_ptr<Port>> listen(PortKind, Accept) override {
+    return std::make_unique<IdlePort>();
+  }
   void log(const LogEntry&) override {}
   std::uint64_t randomSeed() override { return 1; }
   std::uint64_t freeDiskBytes() const override { return UINT64_MAX; }
