@@ -19,7 +19,9 @@ node::Settings drawNodeSettings(Random random) {
 serve::ServerSettings drawServerSettings(Random random, const node::simulator::Swarm& swarm) {
   serve::ServerSettings settings;
   settings.member.timeout = 300ms * (1 << random.below(5));
-  if (swarm.has("few clients")) settings.maxClients = 5 + random.below(4);  // subscribers keep four
+  // Four subscribers keep their places to the end, and so do four caching clients.
+  const std::uint64_t kept = swarm.has("tracking workload") ? 8 : 4;
+  if (swarm.has("few clients")) settings.maxClients = kept + 1 + random.below(4);
   if (swarm.has("idle timeout")) settings.idleTimeout = 1s;
   if (swarm.has("few open writes"))
     settings.budgets.maxOpenWriteBytes = std::uint64_t{256} << random.below(4);
