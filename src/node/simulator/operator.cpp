@@ -167,10 +167,7 @@ void Operator::launch(Volume& volume) {
   if (isEmpty)
     lineage = {
         .side = lineage.side, .hasGivenId = !settings.cluster.empty(), .directory = ++directories_};
-  if (member.status().id == ServerId{0}) {
-    lineage.entries.clear();
-    lineage.founder.reset();
-  }
+  if (member.status().id == ServerId{0}) lineage.entries.clear();
   judge_.started(volume);
   judge_.retirements().started(volume);
   mayPassForOriginal(volume);

@@ -58,8 +58,9 @@ void OperatorJudge::checkRestore(const Leadership& leadership, const History& ab
 
 // Members know in memory alone what the others have stored. Returns those that do, or none unless
 // the history's leader and a majority still run.
-OperatorJudge::Witnesses OperatorJudge::witnessesOf(const History& history) const {
-  Witnesses witnesses;
+std::vector<const OperatorJudge::Process*> OperatorJudge::witnessesOf(
+    const History& history) const {
+  std::vector<const Process*> witnesses;
   ServerSet ids;
   for (const Process& each : processes_) {
     const bool hasLearnt = each.inHistorySince + timeToLearn <= timeline_.now();
@@ -78,25 +79,17 @@ void OperatorJudge::checkSecondCluster(const Process& leader, const History* fir
   const std::string leads = leader.volume.member.name() + " leads a second cluster, although ";
   if (!ledger_.isForked(leader.key()))
     return timeline_.fail(leads + "no member has had two directories");
-  const Status status = leader.volume.member.status();
+  const std::vector<MemberStatus> known = leader.volume.member.status().members;
   const auto isInReach = [&](const Process* it) {
     const bool knowsLeader =
         std::ranges::count(it->volume.member.status().members, leader.id, &MemberStatus::id) != 0;
     return it->password == leader.password && it->id != leader.id && knowsLeader &&
-           std::ranges::count(status.members, it->settings.address, &MemberStatus::address) != 0;
+           std::ranges::count(known, it->settings.address, &MemberStatus::address) != 0;
   };
-  const std::optional<std::uint64_t> founder = leader.volume.lineage.founder;
-  const Witnesses witnesses = needsVotes && first != nullptr ? witnessesOf(*first) : Witnesses();
-  for (const Process* it : witnesses) {
-    if (!isInReach(it)) continue;
-    if (!founder || it->volume.lineage.founder.value_or(*founder) == *founder)
-      return timeline_.fail(leads + "it can reach a running majority of the first");
-    // It has never been a member of the first, which so cannot stop it. Each has data of its own.
-    if (std::ranges::count(status.alarms, Error::Code::OtherCluster, &Alarm::code) == 0)
-      return timeline_.fail(leads + "it has raised no alarm about another");
-  }
+  if (needsVotes && first != nullptr && std::ranges::any_of(witnessesOf(*first), isInReach))
+    return timeline_.fail(leads + "it can reach a running majority of the first");
   isOver_ = true;  // nothing tells whom a member follows
-  exempt(std::ranges::any_of(witnesses, isInReach) ? twoFounders : secondCluster);
+  exempt(secondCluster);
 }
 
 // A member acknowledges an entry that it does not store. Only the leader of a term knows what it

@@ -142,9 +142,6 @@ void OperatorJudge::noteEntries(Process& process, const Effects& effects, const 
   const Log& log = server.log;
   Index from = effects.write ? effects.write->from : Index{0};
   if (!std::exchange(process.hasStepped, true)) {
-    const ServerSet voters = server.configuration.allVoters();
-    if (entries.size() == 1 && voters.size() == 1 && voters.contains(server.id))
-      process.volume.lineage.founder = process.original;
     process.firstLastTerm = entries.back().term;
     from = log.baseIndex() + 1;
   }
@@ -197,7 +194,6 @@ void OperatorJudge::noteLeader(Process& process, const Server& server) {
     }
     own = &leaderships_.emplace_back(
         Leadership{&process, server.currentTerm, server.log.lastIndex()});
-    own->founder = process.volume.lineage.founder;
   }
   const auto upTo = [&](Index last, StoredLog& copy) {
     while (copy.size() <= last.value) copy.push_back(process.volume.lineage.entries[copy.size()]);
@@ -220,7 +216,6 @@ void OperatorJudge::checkAcknowledgement(Process& process, Leadership& leadershi
   const std::string leader = leadership.leader->volume.member.name();
   if (leadership.leader->side != process.side)
     return timeline_.fail(words(member.name(), " has joined ", leader, " of the other cluster"));
-  if (!process.volume.lineage.founder) process.volume.lineage.founder = leadership.founder;
   leadership.firstFollowers.try_emplace(process.id, &process);
   if (matchIndex < leadership.firstIndex || matchIndex.value >= leadership.entries.size()) return;
   const StoredEntry& stored = process.volume.lineage.entries.at(matchIndex.value);

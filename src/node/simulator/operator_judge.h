@@ -16,7 +16,6 @@
 #include <deque>
 #include <functional>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -46,7 +45,6 @@ class OperatorJudge {
 
  private:
   struct Process;
-  using Witnesses = std::vector<const Process*>;
   // A history lasts from one founding or restore to the next.
   struct History {
     StoredLog committed = {};
@@ -91,7 +89,6 @@ class OperatorJudge {
     StoredLog entries = {};
     History* history = nullptr;  // from its first commit on
     std::map<ServerId, const Process*> firstFollowers = {};
-    std::optional<std::uint64_t> founder = {};  // see Lineage
   };
 
   // operator_judge.cpp
@@ -115,7 +112,7 @@ class OperatorJudge {
   void checkSide(Process& process);
   void checkRestore(const Leadership& leadership, const History& abandoned);
   void checkSecondCluster(const Process& leader, const History* first, bool needsVotes);
-  Witnesses witnessesOf(const History& history) const;
+  std::vector<const Process*> witnessesOf(const History& history) const;
   void checkReusedTerm(const Process& process, const Leadership& leadership, Index matchIndex);
   void checkLastCopy(const Process& process, std::size_t firstDeleted, const Leadership* sender);
   bool hasRivalsEntry(const Process& process, const Leadership& leadership) const;

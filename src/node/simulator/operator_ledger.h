@@ -52,9 +52,6 @@ struct Lineage {
   std::uint64_t directory = 0;         // each empty start and each placed copy gets a new number
   std::uint64_t original = directory;  // of the empty start, so a copy keeps it
   std::optional<std::size_t> lastProcess = {};  // the judge numbers all processes of a run
-  // The `original` of the member that has founded its cluster alone. Clusters that were founded so
-  // at one address have one id, and differ in this.
-  std::optional<std::uint64_t> founder = {};
 };
 
 struct Volume {
