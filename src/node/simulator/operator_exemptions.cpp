@@ -31,7 +31,7 @@ void OperatorJudge::checkSide(Process& process) {
            listed->address == process.settings.address;
   });
   // A founder has its id from its start, so unlike a newcomer it refuses a peer without a password.
-  const bool isNewcomer = process.admittedAt != process.startedAt;
+  const bool isNewcomer = process.hasBegunEmpty();
   const Process* found = listedBy(process, [&](const Process& other) {
     return other.cluster == process.cluster && other.side != process.side &&
            ((isNewcomer && other.password.empty()) || other.password == process.password);
@@ -168,8 +168,8 @@ bool OperatorJudge::isBehind(const Process& process) const {
 bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) {
   const bool hasTwin =
       std::ranges::any_of(processes_, [&](const Process& it) { return it.isTwinOf(process); });
-  // A member with `bootstrap` replaces the one whose address it has got, also a founder that has
-  // yet to start, or to hear of the founding.
+  // An empty member with `bootstrap` replaces the one whose address it has got, also a founder that
+  // has yet to start, or to hear of the founding.
   const auto hasSharedAddress = [&](const Process& own) {
     const auto isSelf = [&](const Process& it) {
       return it.cluster == process.cluster && it.id == process.id;
@@ -179,7 +179,7 @@ bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) {
              return other.settings.address == own.settings.address && !isSelf(other) &&
                     (!wasSelf ||
                      (other.directory != own.directory && other.cluster == process.cluster)) &&
-                    !other.settings.bootstrap.empty() &&
+                    !other.settings.bootstrap.empty() && other.hasBegunEmpty() &&
                     (other.startedAt >= own.startedAt ||
                      (!own.settings.cluster.empty() && other.cluster == own.cluster));
            });

@@ -51,6 +51,7 @@ void OperatorJudge::started(Volume& volume) {
     process.lastPromises = process.promises();
     process.endedAt = timeline_.now();
     const Status last = process.volume.member.status();
+    process.lastProblem = last.problemCode;
     process.hasRetired = last.problem.contains("has retired");
     if (isOver_ || !last.isStopped || last.problem.empty()) return;
     for (Process& other : processes_) {
@@ -69,7 +70,7 @@ void OperatorJudge::refused(const Volume& volume, Error::Code code, const std::s
   if (lineage.lacksFirstStore && message.contains("has data of its own")) return;
   const Process& last = processes_[*lineage.lastProcess];
   // A duplicate marks its directory as stale, too.
-  if (code == Error::Code::Stale && hasCauseToStop(last, Error::Code::Duplicate)) return;
+  if (code == Error::Code::Stale && last.problem() == Error::Code::Duplicate) code = last.problem();
   if (isAboutFiles(code) ? lineage.lacksFile : hasCauseToStop(last, code)) return;
   timeline_.fail(volume.member.name() + " refuses its directory without cause: " + message);
 }

@@ -69,6 +69,7 @@ class OperatorJudge {
     bool wasAhead = false;    // when it ended
     bool wasBehind = false;   // likewise
     Promises lastPromises = {};
+    Error::Code lastProblem = Error::Code::Other;
     Term firstLastTerm = 0;  // the log's last term at the start
     const History* history = nullptr;
     Time inHistorySince = {};
@@ -77,6 +78,10 @@ class OperatorJudge {
 
     bool isUp() const { return endedAt == Time::max(); }
     const Promises& promises() const { return isUp() ? volume.lineage.promises : lastPromises; }
+    Error::Code problem() const {
+      return isUp() ? volume.member.status().problemCode : lastProblem;
+    }
+    bool hasBegunEmpty() const { return cluster == 0 || admittedAt != startedAt; }
     bool isTwinOf(const Process& other) const {
       return cluster == other.cluster && id == other.id && directory != other.directory;
     }
