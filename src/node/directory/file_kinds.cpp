@@ -18,7 +18,7 @@ using enum FileRules::Sync;
 // writer.
 constexpr auto rows = std::to_array<FileRules>({
     {Member, "member", ByWriter, true, "the member's identity", "at the first start",
-     "if the restore that has written it fails"},
+     "if the restore that has written it is rolled back"},
     {Segment, "log-NUMBER", ByWriter, true, "a WAL segment: term, vote and entries",
      "at a start or compaction, and when one is full",
      "when a checkpoint, a copy of the log after the snapshot, replaces it"},
