@@ -119,6 +119,19 @@ TEST_F(Damage, ADeletedMemberFileIsWrittenAgainOnlyBesideTheMembersLog) {
   restart(member);
 }
 
+TEST_F(Damage, NoFailedOpenLetsAMemberWriteItsLogBesideAnothersMemberFile) {
+  SimulatedMember& member = follower();
+  timeline.run(10s);
+  for (const auto& [name, bytes] : member.folder.files()) member.folder.erase(name);
+  member.folder.put("member", leader().folder.files().at("member"));
+  ASSERT_TRUE(eventually([&] { return hasLostFiles(member); }));
+  for (std::uint64_t skipped = 0; skipped < 10; ++skipped) {
+    member.folder.failNextLookup(skipped);
+    timeline.run(3s);
+    ASSERT_EQ(fileOf(member, "log-"), "") << "after " << skipped << " lookups";
+  }
+}
+
 TEST_F(Damage, TheLossOfAnySegmentRaisesAnAlarmUntilTheLogIsWrittenAgain) {
   SimulatedMember& member = follower();
   const auto segments = [&] {
