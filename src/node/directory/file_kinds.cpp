@@ -28,8 +28,8 @@ constexpr auto rows = std::to_array<FileRules>({
      "and at a start without history"},
     {Snapshot, "snapshot-NUMBER", AtStart, true, "the state after that entry",
      "when one is saved or fetched",
-     "when no log, follower or history needs it; one of the history also when it is corrupt or "
-     "an earlier one and the log replace it, for lack of space, and at a recovery"},
+     "when no log, follower or history needs it; one of the history also when an earlier one and "
+     "the log replace it, when it is corrupt, for lack of space, and at a recovery"},
     {Reserve, "reserve", ByWriter, false, "space reserved for a full disk", "after a start",
      "never, but copies may omit it"},
     {Lock, "lock", ByWriter, false, "a running member locks it", "at a start",
@@ -64,7 +64,7 @@ constexpr auto rows = std::to_array<FileRules>({
      "at a start of a class with `sync`", "when it becomes `store-syncing`"},
     {StoreSeeded, "store-seeded", OnChange, true, "marks a log that began on a store with data",
      "when `hasData()` is true at a new member that does not make that data the first snapshot",
-     "if its class has no `sync`, and it starts with an empty store before any snapshot"},
+     "if its class has no `sync`, and it starts with an empty store before its first entry"},
     {StoreUncopied, "store-uncopied", OnChange, true, "marks a store whose copy is still due",
      "when a new member without `hasData()` cannot copy its store", "before the first `load`"},
     {StoreMarked, "store-marked", OnRemoval, true,
@@ -72,9 +72,10 @@ constexpr auto rows = std::to_array<FileRules>({
      "at a start without a snapshot, after a `sync`, and again after a `load` that leaves a mark",
      "before each `load`"},
     {StoreFirst, "store-first-NUMBER", OnChange, true, "identifies the store's first state",
-     "before the first commit, unless `save` fails or varies, or a class with `sync` has no data "
-     "or founds the cluster",
-     "when the member starts on another store without a mark, before any snapshot"},
+     "before the first commit, unless `save` fails, or varies in a newcomer without `hasData()`, "
+     "or "
+     "a class with `sync` has no data or founds the cluster",
+     "when a start accepts another store without a mark, before any snapshot"},
 });
 
 std::string_view fixedPartOf(const FileRules& rules) {

@@ -119,16 +119,18 @@ TEST_F(Damage, ADeletedMemberFileIsWrittenAgainOnlyBesideTheMembersLog) {
   restart(member);
 }
 
-TEST_F(Damage, NoFailedOpenLetsAMemberWriteItsLogBesideAnothersMemberFile) {
+TEST_F(Damage, NoFailedOpenOrReadLetsAMemberWriteItsLogBesideAnothersMemberFile) {
   SimulatedMember& member = follower();
   timeline.run(10s);
   for (const auto& [name, bytes] : member.folder.files()) member.folder.erase(name);
   member.folder.put("member", leader().folder.files().at("member"));
   ASSERT_TRUE(eventually([&] { return hasLostFiles(member); }));
-  for (std::uint64_t skipped = 0; skipped < 10; ++skipped) {
-    member.folder.failNextLookup(skipped);
-    timeline.run(3s);
-    ASSERT_EQ(fileOf(member, "log-"), "") << "after " << skipped << " lookups";
+  for (const auto fail : {&wal::MemoryFolder::failNextLookup, &wal::MemoryFolder::failNextRead}) {
+    for (std::uint64_t skipped = 0; skipped < 10; ++skipped) {
+      (member.folder.*fail)(skipped);
+      timeline.run(3s);
+      ASSERT_EQ(fileOf(member, "log-"), "") << "after " << skipped << " calls";
+    }
   }
 }
 

@@ -10,7 +10,6 @@ namespace {
 
 constexpr std::string_view takenEntries = "exempt: the operator has taken promised entries";
 constexpr std::string_view secondCluster = "exempt: copies that reach no member form a cluster";
-constexpr std::string_view twoFounders = "exempt: two lone founders have had one address";
 constexpr std::string_view reusedTerm = "exempt: two histories have used one term";
 constexpr std::string_view wrongList = "exempt: an empty member's list leads to the other cluster";
 constexpr std::string_view aheadOfCopy = "exempt: a member is ahead of a leader from a copy";

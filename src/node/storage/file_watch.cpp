@@ -80,7 +80,8 @@ wal::Result<> checkMemberFile(wal::Folder& folder, std::uint64_t identity) {
 // The member must not overwrite another's files. And a new log replaces only the segments up to
 // `last`, which is 0 in a folder that has moved.
 bool mayRepairLog(wal::Folder& folder, std::uint64_t identity, std::uint64_t last) {
-  const auto read = readRosterFile(folder);
+  auto read = readRosterFile(folder);
+  if (!read) read = readRosterFile(folder);  // a passing error must not hide whose file it is
   if (!read && !read.error().isDamage()) return false;  // it may be another user's
   const std::optional<RosterFile> file = read.value_or(std::nullopt);
   if (file && file->roster.self.identity != identity) return false;
