@@ -130,9 +130,8 @@ class Rewind(RescueTest):
         self.expect(run("rewind", "--data", member.data, member.data / "member"), 2, "elsewhere")
         self.expect(run("rewind", "--data", self.folder / "none", self.backup), 2, "none")
         self.assertFalse(self.backup.exists())
-        self.backup.symlink_to(self.backup)
-        self.expect(run("rewind", "--data", member.data, self.backup), 2, "Cannot look for")
-        self.backup.unlink()
+        self.expect(run("rewind", "--data", member.data, self.folder / ("x" * 300)), 2,
+                    "Cannot look for")
         self.backup.write_text("earlier")
         self.expect(run("rewind", "--data", member.data, self.backup), 2, "exists already")
         self.assertEqual(self.backup.read_text(), "earlier")
