@@ -178,6 +178,11 @@ void Links::selectSendLinks() {
   }
 }
 
+void Links::onRefused(LinkId id) {
+  const auto found = links_.find(id);
+  if (found != links_.end()) contacts_.onRefused(found->second.dialledAddress);
+}
+
 void Links::onClosed(LinkId id, const std::string& why) {
   const auto found = links_.find(id);
   if (found == links_.end()) return;

@@ -50,6 +50,8 @@ class Links {
   LinkId accept();
   void receive(LinkId id, std::string_view bytes, const Deliver& deliver);
   void onClosed(LinkId id, const std::string& why);
+  // Nothing listens at the dialled address. Call it before onClosed().
+  void onRefused(LinkId id);
 
   // Returns the connection for sending to that member, or 0. Packets on one connection arrive in
   // order, until it closes.

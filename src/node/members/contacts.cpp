@@ -52,6 +52,11 @@ bool Contacts::yieldsToOthers() const {
 // A member that is alone does not serve again because of a silence, which may be a partition.
 void Contacts::onNoAnswer(const std::string& address) {
   untried_.erase(address);
+  if (!yieldsToOthers() && !mustNotServe()) ofOtherClusters_.erase(address);
+}
+
+// Of two recovered members, the operator may keep one by stopping the other.
+void Contacts::onRefused(const std::string& address) {
   if (!yieldsToOthers()) ofOtherClusters_.erase(address);
 }
 

@@ -22,10 +22,11 @@ class Contacts {
   Contacts(const Settings& settings, const Roster& roster, const Succession& succession);
 
   const std::set<std::string>& addresses() const { return addresses_; }
-  // These three ignore other addresses.
+  // These four ignore other addresses.
   void onMemberAt(const std::string& address, std::uint64_t cluster);
   void onAnswer(const std::string& address, bool isOtherCluster);
   void onNoAnswer(const std::string& address);
+  void onRefused(const std::string& address);  // by its machine: no process listens there
   // A peer that is not trusted knows another folder in this member's place.
   void onDispute(const std::string& address) { disputedBy_ = address; }
   void endDispute() { disputedBy_.reset(); }

@@ -46,7 +46,10 @@ class RunningNode final : public Node {
   // node.cpp
   LinkId accepted() override { return links_.accept(); }
   void closed(LinkId link, const std::string& why) override { links_.onClosed(link, why); }
-  void refused(LinkId link) override { elections_.onRefused(link); }
+  void refused(LinkId link) override {
+    elections_.onRefused(link);
+    links_.onRefused(link);
+  }
   void expireCalls(Time until) override { calls_.failClients(reporter_.whyLate(), until); }
   void keepAlive() override {
     server_.isLeader() ? announcer_.keepAlive() : elections_.liveness.keepAlive();

@@ -49,6 +49,17 @@ class FoundedAlone : public Members {
     }
     ASSERT_TRUE(write(third));
   }
+  // Afterwards it lists all members.
+  void recover(SimulatedMember& member) {
+    member.crash(Crash::Kill);
+    member.isChecked = false;
+    Contents contents;
+    machine::MachineOf<Store> machine([&] { return Store(1, contents, [](const Applied&) {}); });
+    wal::Result<Survivor> survivor = readSurvivor(member.folder, machine);
+    ASSERT_TRUE(survivor && recoverAlone(member.folder, std::move(*survivor), member.number()));
+    member.settings.cluster = member.settings.join = {};
+    member.settings.bootstrap = cluster.addresses();
+  }
   void expectRefusals(SimulatedMember& member) {
     for (const Result<std::string>& reply : {write(member), read(member)}) {
       ASSERT_FALSE(reply);
@@ -128,21 +139,35 @@ TEST_F(FoundedAlone, TwoThatListEachOtherAdmitNobody) {
 
 TEST_F(FoundedAlone, OfTwoRecoveredClustersThatListEachOtherNoneServes) {
   startAlone(second);
-  for (SimulatedMember* member : {&first, &second}) {
-    ASSERT_TRUE(member == &second || write(first));
-    member->crash(Crash::Kill);
-    member->isChecked = false;
-    Contents contents;
-    machine::MachineOf<Store> machine([&] { return Store(1, contents, [](const Applied&) {}); });
-    wal::Result<Survivor> survivor = readSurvivor(member->folder, machine);
-    ASSERT_TRUE(survivor && recoverAlone(member->folder, std::move(*survivor), member->number()));
-    member->settings.cluster = {};
-    member->settings.bootstrap = cluster.addresses();
-  }
+  ASSERT_TRUE(write(first));
+  recover(first);
+  recover(second);
   ASSERT_TRUE(first.start() && second.start());
   timeline.run(5s);
   expectRefusals(first);
   expectRefusals(second);
+}
+
+TEST_F(FoundedAlone, OfTwoRecoveredPeersNoneServesDuringAPartitionButOneAfterTheOthersStop) {
+  grow();
+  timeline.run(1s);
+  first.crash(Crash::Kill);
+  recover(second);
+  recover(third);
+  ASSERT_TRUE(second.start() && third.start());
+  timeline.run(5s);
+  cluster.separate(second, third, 20s);
+  timeline.run(15s);
+  expectRefusals(second);
+  expectRefusals(third);
+  timeline.run(10s);
+  third.crash(Crash::Kill);
+  timeline.run(10s);
+  bool isServed = false;
+  second.callUnchecked({.kind = ClientRequest::Kind::Append, .value = "x"}, 1s,
+                       [&](const Result<std::string>& reply) { isServed = reply.has_value(); });
+  timeline.run(2s);
+  EXPECT_TRUE(isServed);
 }
 
 // The id of a cluster follows from the addresses of its founders.
