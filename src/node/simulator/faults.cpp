@@ -168,7 +168,25 @@ void Faults::addMember() {
     member.settings.join = others;
   } else {
     contact->add(member.settings.address, timeline_.upTo(4s));
+    timeline_.at(end_, [this, &member, address = member.settings.address] {
+      if (member.settings.address != address) undoAddition(member, address);
+    });
   }
+}
+
+// A newcomer that moves before its admission leaves a learner that stays away, which keeps the
+// first standby out. Another newcomer at that address may still take its place.
+void Faults::undoAddition(SimulatedMember& newcomer, const std::string& address) {
+  keepRemoving([this, &newcomer, address](const MemberStatus& listed) {
+    const auto mayBeIt = [&](const SimulatedMember& member) {
+      const ServerId id = member.lastId();
+      return id == ServerId{0} ? member.settings.address == address : id == listed.id;
+    };
+    if (listed.address != address || std::ranges::any_of(cluster_.members, mayBeIt)) return false;
+    newcomer.mayStop = true;  // the cluster may know its directory by that ID
+    swarm_.excuses.onRemoval(listed.id);
+    return true;
+  });
 }
 
 void Faults::removeMember() {

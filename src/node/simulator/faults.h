@@ -55,6 +55,7 @@ class Faults : private Nemesis {
   void stopOne();
   void moveAll();
   void addMember();
+  void undoAddition(SimulatedMember& newcomer, const std::string& address);
   void removeMember();
   void transfer();
   void requestSnapshot();
