@@ -116,6 +116,8 @@ void RewindJudge::check(const SimulatedMember& member) {
 
 void RewindJudge::checkIdle(const SimulatedMember& member) {
   const Index stored = members_[member.number()].stored;
+  // A kill just after a commit leaves no record of it, and only a leader can tell it again.
+  timeline_.runUntil([&] { return member.isUp() && member.status().commitIndex >= stored; }, 15s);
   timeline_.run(1s);
   if (checkAt(member, {}, true) < stored && !hasFlippedBit(member))
     timeline_.fail(words("a rewind of ", member.name(), " doubts the old commit ", stored));

@@ -14,7 +14,7 @@ class RewindJudge final : public Judge {
  public:
   RewindJudge(Cluster& cluster, CauseJudge& causes) : cluster_(cluster), causes_(causes) {}
 
-  // After the faults: lets a second pass, in which the folder must learn of all commits so far.
+  // After the faults: a second after the member knows all its commits, its folder must know them.
   void checkIdle(const SimulatedMember& member);
 
   void beforeStart(SimulatedMember& member) override;
