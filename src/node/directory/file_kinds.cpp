@@ -73,8 +73,7 @@ constexpr auto rows = std::to_array<FileRules>({
      "before each `load`"},
     {StoreFirst, "store-first-NUMBER", OnChange, true, "identifies the store's first state",
      "before the first commit, unless `save` fails, or varies in a newcomer without `hasData()`, "
-     "or "
-     "a class with `sync` has no data or founds the cluster",
+     "or a class with `sync` has no data or founds the cluster",
      "when a start accepts another store without a mark, before any snapshot"},
 });
 

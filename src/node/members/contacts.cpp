@@ -107,11 +107,12 @@ std::string Contacts::alarm() const {
                  "stop all members, ",
                  "and repeat the recovery or restore with the same options.");
   }
-  return words(
-      found, "This member has always been alone, so it serves no client, and admits no member. ",
-      "Back up what you need. Then keep one member's directory, and start all others with empty "
-      "directories ",
-      "and ", names.bootstrap, " or ", names.join, ". Or start this one without that address.");
+  const bool isRecovered = isRecoveredCluster(roster_.cluster);
+  return words(found, "This member has ",
+               isRecovered ? "been alone since its recovery or restore" : "always been alone",
+               ", so it serves no client, and admits no member. Back up what you need. Then keep ",
+               "one member's directory, and start all others with empty directories and ",
+               names.bootstrap, " or ", names.join, ". Or start this one without that address.");
 }
 
 }  // namespace raft::node
