@@ -79,6 +79,35 @@ TEST_F(Damage, AnIdleMemberReplacesARottedOrDeletedSnapshot) {
   EXPECT_EQ(member.status().problem, "");
 }
 
+TEST_F(Damage, AMemberWhoseSnapshotWasDeletedStartsOnceItsAlarmHasEnded) {
+  SimulatedMember& member = follower();
+  ASSERT_TRUE(cluster.await(member.snapshot(5s)));
+  ASSERT_TRUE(write(member, "precious"));
+  timeline.run(10s);
+  member.folder.erase(fileOf(member, "snapshot"));
+  ASSERT_TRUE(eventually([&] { return !member.status().alarms.empty(); }));
+  member.stall(Worker::Log, 3s);
+  ASSERT_TRUE(eventually([&] { return member.status().alarms.empty(); }));
+  restart(member);
+  expectEverywhere("precious");
+}
+
+TEST_F(Damage, AMemberWhoseLogHasRottedStartsOnceItsAlarmHasEnded) {
+  SimulatedMember& member = follower();
+  member.settings.snapshotAfterBytes = 1'000'000;
+  restart(member);
+  fillUntil([&] { return member.folder.usedBytes() > 20'000; });
+  ASSERT_TRUE(write(member, "precious"));
+  timeline.run(10s);
+  const std::string segment = fileOf(member, "log-", "precious");
+  member.folder.flipBit(segment, 8 * member.folder.files().at(segment).find("precious"));
+  ASSERT_TRUE(timeline.runUntil([&] { return hasLostFiles(member); }, 1000s));
+  member.stall(Worker::Log, 3s);
+  ASSERT_TRUE(eventually([&] { return member.status().alarms.empty(); }));
+  restart(member);
+  expectEverywhere("precious");
+}
+
 TEST_F(Damage, AnIdleMemberReplacesARottedLog) {
   SimulatedMember& member = follower();
   ASSERT_TRUE(write(member, "precious"));

@@ -25,8 +25,7 @@ bool isAboutSpareFile(const SimulatedMember& member, const std::string& failure)
 
 }  // namespace
 
-// It inspects a copy, which meets none of the planned faults.
-bool Excuses::looksDamaged(const SimulatedMember& member) const {
+bool looksDamaged(const SimulatedMember& member) {
   wal::MemoryFolder copy;
   for (const auto& [name, bytes] : member.folder.files()) copy.put(name, bytes);
   const wal::Result<Inspection> found = inspect(copy, *member.blankMachine(member.knownVersion));

@@ -9,6 +9,10 @@
 
 namespace raft::node::simulator {
 
+// Whether inspect() says that a start would refuse its folder. It inspects a copy, which meets none
+// of the planned faults.
+bool looksDamaged(const SimulatedMember& member);
+
 class Excuses final : public Judge {
  public:
   Excuses(Timeline& timeline, const Checks& checks) : timeline_(timeline), checks_(checks) {}
@@ -26,7 +30,6 @@ class Excuses final : public Judge {
 
  private:
   bool hasCauseToStop(const SimulatedMember& member, const Status& last) const;
-  bool looksDamaged(const SimulatedMember& member) const;
   // Whether its last process may stop with that error, or refuse to start.
   bool explains(const SimulatedMember& member, const Error& error) const;
   void noteFlaw(const SimulatedMember& member);

@@ -18,6 +18,7 @@
 #include "node/simulator/grant_judge.h"
 #include "node/simulator/local_read_judge.h"
 #include "node/simulator/promise_checks.h"
+#include "node/simulator/repair_judge.h"
 #include "node/simulator/rewind_judge.h"
 #include "node/simulator/standby_judge.h"
 
@@ -114,6 +115,7 @@ class Swarm {
   PromiseChecks promises_{cluster.timeline, causes};
   GrantJudge grants_{cluster};
   LocalReadJudge localReads_{cluster};
+  RepairJudge repairs_{cluster.timeline};
 };
 
 }  // namespace raft::node::simulator

@@ -12,6 +12,7 @@
 #include <deque>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -69,11 +70,14 @@ class Applier {
   // Has a snapshot saved that includes this entry, which is applied. A failure ends the request.
   void requestSnapshot(Index index);
   bool isSnapshotRequested() const {
-    return requested_ > newestSnapshot_ || (isNewestLost_ && saveProblem_.empty());
+    return requested_ > newestSnapshot_ || (isNewestLost() && saveProblem_.empty());
   }
   // That snapshot cannot be read. If it is the newest, another is saved, even of the same entry.
-  void onSnapshotLost(Index index) { isNewestLost_ |= index == newestSnapshot_; }
-  bool isReplacing(Index snapshot) const { return isNewestLost_ && snapshot == newestSnapshot_; }
+  void onSnapshotLost(Index index);
+  // Whether that snapshot is lost, and the log has not yet named a whole one in its place.
+  bool isReplacing(Index snapshot) const { return lost_.contains(snapshot); }
+  // The same for any snapshot that a start needs, or will need.
+  bool isReplacing() const { return !lost_.empty(); }
   // The store's files may be gone, too, which no sync() would tell. So it saves whole snapshots.
   void onFilesDeleted();
   // A follower has asked for that snapshot, which is a bare header.
@@ -113,6 +117,7 @@ class Applier {
   void applyNext();
   void clearQueue();
   bool reliesOnSync() const { return state_.machine().syncs() && !mayLackStore_; }
+  bool isNewestLost() const { return lost_.contains(newestSnapshot_); }
   bool hasUnusedCopy() const;
   bool isLogLong() const;
   bool isCatchingUp() const;
@@ -150,13 +155,13 @@ class Applier {
   std::optional<Index> limit_ = {};
   Index lastSaved_ = 0;
   Index lastCommands_ = 0;
-  Index newestSnapshot_;  // saved or loaded
+  Index newestSnapshot_;       // saved or loaded
+  std::set<Index> lost_ = {};  // of the snapshots from the one that the log names to the newest
   std::uint64_t snapshotBytes_ = 0;
   Index requested_ = 0;
   Index pendingRestore_ = 0;  // the snapshot to load next
   bool isMachineOnWorker_ = false;
   bool isSaving_ = false;
-  bool isNewestLost_ = false;
   bool isNewestWhole_;
   bool isStoreInDoubt_;
   bool mayLackStore_ = false;

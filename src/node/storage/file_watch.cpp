@@ -16,6 +16,9 @@ namespace raft::node {
 
 namespace {
 
+// A repair that has found no room gets another try so often. Each may fill the disk for a moment.
+constexpr std::uint64_t looksPerRepair = 60;
+
 struct FoundFiles {
   wal::Result<> log = {};
   wal::Result<> memberFile = {};
@@ -117,6 +120,7 @@ void FileWatch::setAlarm(std::string sentence) {
     sentence = words(lost->error.message, " This member cannot read entry ", lost->index,
                      ". A snapshot will replace it. Check the disk.");
   }
+  if (sentence.empty() && log_.awaitsRepair()) return;  // the scrub has only moved on
   alarms_.set(Error::Code::FilesLost, std::move(sentence));
 }
 
@@ -127,6 +131,7 @@ void FileWatch::tick(std::uint64_t identity) {
   const bool hadLogFailed = std::exchange(hasLogFailed_, !log_.problem().empty());
   if (host_.now() < lookAt_ && (hadLogFailed || !hasLogFailed_)) return;
   lookAt_ = Time::max();
+  if (log_.awaitsRepair() && !log_.isBusy() && looks_ % looksPerRepair == 0) log_.repair();
   const auto found = std::make_shared<FoundFiles>();
   const Index snapshot = log_.durableSnapshot();
   const auto work = [this, found, identity, snapshot, records = log_.lastRecords(),

@@ -32,7 +32,12 @@ class LogQueue {
   // Writes the whole log again, because a segment is damaged.
   void rewrite() { isDamaged_ = true; }
   // The same for a damaged record. If that has the only copy of an entry, writes go on meanwhile.
-  void repair() { needsRepair_ = true; }
+  void repair() {
+    needsRepair_ = true;
+    flawedLog_ = firstSegment();
+  }
+  // Whether no checkpoint has replaced that record yet.
+  bool awaitsRepair() const { return flawedLog_ == firstSegment(); }
   // Tests the disk with an empty record. problem() has the result when the test has ended.
   void testDisk() { isTestingDisk_ = true; }
   bool isTestingDisk() const { return isTestingDisk_; }
@@ -126,7 +131,8 @@ class LogQueue {
   WriteId durable_ = 0;
   Index durableSnapshot_;
   std::vector<wal::RecordPlace> lastRecords_ = log_.lastRecords();
-  wal::EntryIndex index_ = log_.index();  // a copy, since a job may be changing the original
+  wal::EntryIndex index_ = log_.index();         // a copy, since a job may be changing the original
+  std::optional<std::uint64_t> flawedLog_ = {};  // its first segment
   std::uint64_t forgottenBelow_ = 0;
   Index evictUpTo_ = 0;
   std::optional<Unreadable> unreadable_ = {};

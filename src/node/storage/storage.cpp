@@ -21,7 +21,7 @@ void Storage::onSaveFailed(const wal::Error& error) {
 
 // A start repairs the state from the disk. If that is damaged, too, clients can save the rest.
 void Storage::closeIfCorrupt() {
-  if (!applier_.state().machine().isCorrupt || applier_.isReplacing(log_.durableSnapshot())) return;
+  if (!applier_.state().machine().isCorrupt || applier_.isReplacing()) return;
   if (std::ranges::count(alarms_.all(), Error::Code::FilesLost, &Alarm::code) != 0) return;
   node_.close(
       {Error::Code::CorruptState,
@@ -112,8 +112,7 @@ void Storage::watchDisk() {
   event::DiskFailed failed{StoreSnapshot, transfers.storeProblem(applier_.lastApplied())};
   if (failed.cause.empty()) failed = {SaveSnapshot, applier_.saveProblem()};
   if (failed.cause.empty()) failed = {RemoveSnapshot, oldSnapshots_.problem()};
-  if (failed.cause.empty() && applier_.isReplacing(log_.durableSnapshot()))
-    return;  // SnapshotFails stays as it is
+  if (failed.cause.empty() && applier_.isReplacing()) return;  // SnapshotFails stays as it is
   alarms_.set(Error::Code::SnapshotFails,
               failed.cause.empty() ? "" : sentenceOf(failed) + " It keeps trying.");
 }

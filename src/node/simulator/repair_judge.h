@@ -1,0 +1,42 @@
+// A member that has named a damaged file in an alarm keeps an alarm for as long as a start would
+// fail on that file. An operator restarts a member once its alarms have ended.
+#pragma once
+#include <algorithm>
+#include <map>
+#include <string>
+
+#include "node/simulator/excuses.h"
+
+namespace raft::node::simulator {
+
+class RepairJudge final : public Judge {
+ public:
+  explicit RepairJudge(Timeline& timeline) : timeline_(timeline) {}
+
+  void beforeStart(SimulatedMember& member) override { named_.erase(&member); }
+
+  void reported(const SimulatedMember& member, const Event& event) override {
+    const auto* alarm = std::get_if<event::AlarmRaised>(&event);
+    if (alarm == nullptr) return;
+    for (const std::string& name : member.folder.flippedFiles()) {
+      if (alarm->cause.contains(member.folder.pathOf(name))) named_[&member] = name;
+    }
+  }
+
+  void afterTurn(const SimulatedMember& member) override {
+    const auto named = named_.find(&member);
+    if (named == named_.end() || !member.isUp() || member.folder.isPowerCut()) return;
+    const bool isDamaged = std::ranges::count(member.folder.flippedFiles(), named->second) != 0;
+    if (isDamaged && !member.status().alarms.empty()) return;
+    if (isDamaged && looksDamaged(member))
+      timeline_.fail(member.name() + " ends its alarms while a start needs " + named->second);
+    ++timeline_.counters["repairs after an alarm"];
+    named_.erase(named);
+  }
+
+ private:
+  Timeline& timeline_;
+  std::map<const SimulatedMember*, std::string> named_ = {};
+};
+
+}  // namespace raft::node::simulator
