@@ -92,6 +92,43 @@ TEST_F(Damage, AMemberWhoseSnapshotWasDeletedStartsOnceItsAlarmHasEnded) {
   expectEverywhere("precious");
 }
 
+TEST_F(Damage, TheAlarmAlsoCoversADeletedSnapshotThatTheLogDidNotNameYet) {
+  SimulatedMember& member = follower();
+  ASSERT_TRUE(cluster.await(member.snapshot(5s)));
+  const std::string older = fileOf(member, "snapshot");
+  ASSERT_TRUE(write(member, "precious"));
+  timeline.run(10s);
+  member.stall(Worker::Log, 3s);
+  member.snapshot(5s);
+  timeline.run(100ms);
+  ASSERT_NE(fileOf(member, "snapshot"), older);
+  member.folder.erase(fileOf(member, "snapshot"));
+  member.folder.erase(older);
+  ASSERT_TRUE(eventually([&] { return !member.status().alarms.empty(); }));
+  ASSERT_TRUE(eventually([&] { return member.status().alarms.empty(); }));
+  restart(member);
+  expectEverywhere("precious");
+}
+
+TEST_F(Damage, AFailedRepairIsRepeatedEvenIfTheRecordReadsWellAgain) {
+  SimulatedMember& member = follower();
+  member.settings.snapshotAfterBytes = 1'000'000;
+  member.serviceSettings.budgets.logWindowBytes = 200;
+  restart(member);
+  fillUntil([&] { return member.folder.usedBytes() > 20'000; });
+  ASSERT_TRUE(write(member, "precious"));
+  timeline.run(10s);
+  const std::string segment = fileOf(member, "log-", "precious");
+  member.folder.failNextNameChange(0);
+  member.folder.flipBit(segment, 8 * member.folder.files().at(segment).find("precious"));
+  ASSERT_TRUE(timeline.runUntil([&] { return hasLostFiles(member); }, 1000s));
+  member.folder.undoFlips();
+  timeline.run(30s);
+  ASSERT_TRUE(hasLostFiles(member));
+  EXPECT_TRUE(timeline.runUntil([&] { return !hasLostFiles(member); }, 40s));
+  EXPECT_FALSE(member.folder.files().contains(segment));
+}
+
 TEST_F(Damage, AMemberWhoseLogHasRottedStartsOnceItsAlarmHasEnded) {
   SimulatedMember& member = follower();
   member.settings.snapshotAfterBytes = 1'000'000;

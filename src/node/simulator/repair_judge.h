@@ -27,7 +27,7 @@ class RepairJudge final : public Judge {
     const auto named = named_.find(&member);
     if (named == named_.end() || !member.isUp() || member.folder.isPowerCut()) return;
     const bool isDamaged = std::ranges::count(member.folder.flippedFiles(), named->second) != 0;
-    if (isDamaged && !member.status().alarms.empty()) return;
+    if (isDamaged && std::ranges::any_of(member.status().alarms, isAboutFiles)) return;
     if (isDamaged && looksDamaged(member))
       timeline_.fail(member.name() + " ends its alarms while a start needs " + named->second);
     ++timeline_.counters["repairs after an alarm"];
@@ -35,6 +35,10 @@ class RepairJudge final : public Judge {
   }
 
  private:
+  static bool isAboutFiles(const Alarm& alarm) {
+    return alarm.code == Error::Code::FilesLost || alarm.code == Error::Code::SnapshotFails;
+  }
+
   Timeline& timeline_;
   std::map<const SimulatedMember*, std::string> named_ = {};
 };

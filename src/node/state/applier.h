@@ -73,10 +73,10 @@ class Applier {
     return requested_ > newestSnapshot_ || (isNewestLost() && saveProblem_.empty());
   }
   // That snapshot cannot be read. If it is the newest, another is saved, even of the same entry.
-  void onSnapshotLost(Index index);
-  // Whether that snapshot is lost, and the log has not yet named a whole one in its place.
+  void onSnapshotLost(Index index) { lost_.insert(index); }
+  // Whether that snapshot is lost, and a start may still need it.
   bool isReplacing(Index snapshot) const { return lost_.contains(snapshot); }
-  // The same for any snapshot that a start needs, or will need.
+  // The same for any snapshot.
   bool isReplacing() const { return !lost_.empty(); }
   // The store's files may be gone, too, which no sync() would tell. So it saves whole snapshots.
   void onFilesDeleted();
@@ -99,6 +99,7 @@ class Applier {
   Index lastApplied() const { return lastApplied_; }
   // The index of the newest snapshot that it has saved, or 0.
   Index lastSaved() const { return lastSaved_; }
+  Index newestSnapshot() const { return newestSnapshot_; }
   // The size of the last snapshot that it has saved or loaded. For a bare header, a guess at what a
   // whole one would cost.
   std::uint64_t snapshotBytes() const { return snapshotBytes_; }

@@ -16,14 +16,14 @@ namespace raft::node {
 
 namespace {
 
-// A repair that has found no room gets another try so often. Each may fill the disk for a moment.
-constexpr std::uint64_t looksPerRepair = 60;
+constexpr const char* isWrittenAgain = " This member writes the file again. Check its disk.";
 
 struct FoundFiles {
   wal::Result<> log = {};
   wal::Result<> memberFile = {};
   wal::Result<> records = {};
   wal::Result<> snapshot = {};
+  wal::Result<> nextSnapshot = {};
   std::optional<wal::RetiredScrub::Flaw> retired = {};
   std::optional<OldSnapshotScrub::Flaw> oldSnapshot = {};
   bool mayRepair = false;  // set if the log is not whole
@@ -120,24 +120,25 @@ void FileWatch::setAlarm(std::string sentence) {
     sentence = words(lost->error.message, " This member cannot read entry ", lost->index,
                      ". A snapshot will replace it. Check the disk.");
   }
-  if (sentence.empty() && log_.awaitsRepair()) return;  // the scrub has only moved on
+  if (const auto& flaw = log_.flaw(); flaw && sentence.empty())
+    sentence = flaw->message + isWrittenAgain;
   alarms_.set(Error::Code::FilesLost, std::move(sentence));
 }
 
-void FileWatch::tick(std::uint64_t identity) {
+void FileWatch::tick(std::uint64_t identity, Index saved) {
   setAlarm(found_);
   if (settings_.reserveBytes == 0 || lookAt_ == Time::max()) return;
   // If the log has lost its file, the other files should be back before it tries again.
   const bool hadLogFailed = std::exchange(hasLogFailed_, !log_.problem().empty());
   if (host_.now() < lookAt_ && (hadLogFailed || !hasLogFailed_)) return;
   lookAt_ = Time::max();
-  if (log_.awaitsRepair() && !log_.isBusy() && looks_ % looksPerRepair == 0) log_.repair();
   const auto found = std::make_shared<FoundFiles>();
   const Index snapshot = log_.durableSnapshot();
-  const auto work = [this, found, identity, snapshot, records = log_.lastRecords(),
+  const auto work = [this, found, identity, snapshot, saved, records = log_.lastRecords(),
                      look = looks_++] {
     UncachedFolder disk(folder_);
     if (snapshot != Index{0}) found->snapshot = scrubSnapshot(disk, snapshot, look);
+    if (saved > snapshot) found->nextSnapshot = scrubSnapshot(disk, saved, look);
     found->log = checkLog(folder_, identity, records);
     if (!found->log) {
       const std::uint64_t last = folder_.hasMoved() || records.empty() ? 0 : records.back().segment;
@@ -155,16 +156,18 @@ void FileWatch::tick(std::uint64_t identity) {
     if (host_.serviceSettings.history != Duration())
       found->oldSnapshot = snapshotScrub_.step(disk, snapshot);
   };
-  host_.run(Worker::Transfer, work, [this, found, snapshot] {
+  host_.run(Worker::Transfer, work, [this, found, snapshot, saved] {
     lookAt_ = host_.now() + fileCheckInterval;
     if (found->lacksMemberFile) callbacks_.filesDeleted();
     if (reportIfDamaged(found->memberFile) || found->lacksMemberFile)
       callbacks_.memberFileDamaged();
-    if (reportIfDamaged(found->records)) log_.repair();
+    if (reportIfDamaged(found->records)) log_.repair(found->records.error());
+    if (found->log) log_.retryRepair();
     if (found->memberFile && found->records) judgeLog(found->log, found->mayRepair);
     if (const auto& flaw = found->retired) onFlaw(*flaw);
     if (const auto& flaw = found->oldSnapshot) onFlaw(*flaw);
     if (!found->snapshot) callbacks_.snapshotUnreadable(snapshot, found->snapshot.error());
+    if (!found->nextSnapshot) callbacks_.snapshotUnreadable(saved, found->nextSnapshot.error());
   });
 }
 
@@ -201,7 +204,7 @@ void FileWatch::judgeLog(const wal::Result<>& checked, bool mayRepair) {
 
 bool FileWatch::reportIfDamaged(const wal::Result<>& scrubbed) {
   if (scrubbed || !scrubbed.error().isDamage()) return false;
-  setAlarm(scrubbed.error().message + " This member writes the file again. Check its disk.");
+  setAlarm(scrubbed.error().message + isWrittenAgain);
   return true;
 }
 

@@ -36,8 +36,8 @@ class FileWatch {
         alarms_(alarms),
         callbacks_(std::move(callbacks)) {}
 
-  // `identity` is this member's.
-  void tick(std::uint64_t identity);
+  // `identity` is this member's. `saved` is its last snapshot, which the log may not name yet.
+  void tick(std::uint64_t identity, Index saved);
   // Whether a start would miss a segment, which the member may not write again.
   bool isLogLost() const { return isLogLost_; }
 

@@ -32,12 +32,11 @@ class LogQueue {
   // Writes the whole log again, because a segment is damaged.
   void rewrite() { isDamaged_ = true; }
   // The same for a damaged record. If that has the only copy of an entry, writes go on meanwhile.
-  void repair() {
-    needsRepair_ = true;
-    flawedLog_ = firstSegment();
-  }
-  // Whether no checkpoint has replaced that record yet.
-  bool awaitsRepair() const { return flawedLog_ == firstSegment(); }
+  void repair(const wal::Error& damage);
+  // That damage, until a checkpoint has replaced the record.
+  const std::optional<wal::Error>& flaw() const { return flaw_; }
+  // Tries again if the last try has failed a while ago. Call it only for the member's own files.
+  void retryRepair();
   // Tests the disk with an empty record. problem() has the result when the test has ended.
   void testDisk() { isTestingDisk_ = true; }
   bool isTestingDisk() const { return isTestingDisk_; }
@@ -131,8 +130,8 @@ class LogQueue {
   WriteId durable_ = 0;
   Index durableSnapshot_;
   std::vector<wal::RecordPlace> lastRecords_ = log_.lastRecords();
-  wal::EntryIndex index_ = log_.index();         // a copy, since a job may be changing the original
-  std::optional<std::uint64_t> flawedLog_ = {};  // its first segment
+  wal::EntryIndex index_ = log_.index();  // a copy, since a job may be changing the original
+  std::optional<wal::Error> flaw_ = {};
   std::uint64_t forgottenBelow_ = 0;
   Index evictUpTo_ = 0;
   std::optional<Unreadable> unreadable_ = {};
@@ -147,6 +146,7 @@ class LogQueue {
   bool hasTriedMarker_ = false;
   Time lastJobEndedAt_ = {};
   Time checkpointAt_ = Time::max();
+  Time repairAskedAt_ = {};
   RecentTimes jobTimes_;
   std::string problem_ = {};
 };

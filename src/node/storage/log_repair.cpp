@@ -16,7 +16,7 @@ void Storage::watchUnreadable() {
   compactor_.dropIfEvictedUpTo(lost->index);
   if (lost->index <= log_.durableSnapshot()) {
     const wal::EntryRun* run = log_.index().find(lost->index);
-    if (run != nullptr && run->records.segment >= log_.firstSegment()) log_.repair();
+    if (run != nullptr && run->records.segment >= log_.firstSegment()) log_.repair(lost->error);
     return log_.onReadable(lost->index);
   }
   if (lacksEntry())

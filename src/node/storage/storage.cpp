@@ -41,9 +41,10 @@ void Storage::forgetTransfersOf(Index index) {
 // The memory may have the only whole copy, so the member goes on, and saves that.
 void Storage::onSnapshotUnreadable(Index index, const wal::Error& error) {
   forgetTransfersOf(index);
+  const Index newest = applier_.newestSnapshot();
+  if (index < std::min(log_.durableSnapshot(), newest) || index > newest) return;
   applier_.onSnapshotLost(index);
-  if (!applier_.isReplacing(index)) return;
-  transfers.onReplacing(index);
+  if (index == newest) transfers.onReplacing(index);
   alarms_.set(Error::Code::SnapshotFails,
               error.message + " This member saves a new snapshot. Check its disk.");
 }
@@ -100,7 +101,7 @@ bool Storage::mustFetch(const InstallSnapshot::Request& install) const {
 void Storage::watchDisk() {
   closeIfCorrupt();
   if (!node_.isActive()) return;
-  files_.tick(node_.roster.self.identity);
+  files_.tick(node_.roster.self.identity, applier_.lastSaved());
   watchUnreadable();
   if (!node_.isActive()) return;
   space.tick();
