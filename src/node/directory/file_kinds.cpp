@@ -15,7 +15,7 @@ using enum FileRules::Sync;
 
 // Kind, name, when it is synced, whether it bars a restore, purpose, when it appears, when it goes.
 // A file NAME.tmp is unfinished: its writer renames or removes it, or else a start or its next
-// writer.
+// writer. A store's mark is the raft::Mark of its last commit.
 constexpr auto rows = std::to_array<FileRules>({
     {Member, "member", ByWriter, true, "the member's identity", "at the first start",
      "if the restore that has written it is rolled back"},
@@ -29,7 +29,8 @@ constexpr auto rows = std::to_array<FileRules>({
     {Snapshot, "snapshot-NUMBER", AtStart, true, "the state after that entry",
      "when one is saved or fetched",
      "when no log, follower or history needs it; one of the history also when an earlier one and "
-     "the log replace it, when it is corrupt, for lack of space, and at a recovery"},
+     "the log replace it, when it is corrupt, for lack of space, and at a recovery. A start "
+     "removes one that the log has not named"},
     {Reserve, "reserve", ByWriter, false, "space reserved for a full disk", "after a start",
      "never, but copies may omit it"},
     {Lock, "lock", ByWriter, false, "a running member locks it", "at a start",
@@ -40,10 +41,11 @@ constexpr auto rows = std::to_array<FileRules>({
     {Addresses, "addresses", AtStart, true, "the last IP addresses of the peers",
      "when a peer with a host name connects", "never, but it is safe to delete"},
     {Predecessors, "predecessors", AtStart, true,
-     "the members of the clusters that this one retires or spares",
-     "at a recovery or restore that retires them, or from a peer", "if that recovery fails"},
+     "the members of the old clusters, which this one stops unless they had a quorum",
+     "at a recovery or restore that retires them, or when a peer connects that has the list",
+     "if that recovery fails"},
     {StoreCopy, "store-copy-NUMBER", AtStart, false, "a backup of what the store had before",
-     "before a store that may have other data is used; at most 8", "when you delete it"},
+     "before a store that may have other data is used; a ninth copy fails", "when you delete it"},
     {Unconfirmed, "unconfirmed", OnRemoval, true,
      "marks a fetched state that no digest has confirmed", "with a fetched snapshot",
      "when digests agree, or the class has none"},
@@ -51,9 +53,11 @@ constexpr auto rows = std::to_array<FileRules>({
      "at a start with a new address", "when the cluster has recorded that"},
     {CopiedTo, "copied-to-ID", OnChange, true, "names a cluster that was recovered from a copy",
      "when that cluster tries to retire this one, and its original still answers", "never"},
-    {Cpu, "cpu-NAME-INDEX", OnChange, true, "records the CPU architecture that applied the entries",
-     "when the server comes to another architecture than its last, or than x86-64",
-     "at the next move, if no snapshot lies between"},
+    {Cpu, "cpu-NAME-INDEX", OnChange, true,
+     "records the CPU architecture that applied the entries after that one",
+     "when the server starts on another architecture than the last file names; no file means "
+     "x86-64",
+     "only at the next such move, unless a later snapshot exists"},
     {Initial, "initial-VERSION-HASH", ByWriter, true, "identifies the initial state",
      "at the first start of each version of a class in memory", "when you delete it"},
     {StoreFailed, "store-syncing", ByWriter, true, "marks a store that may have lost writes",
@@ -63,18 +67,20 @@ constexpr auto rows = std::to_array<FileRules>({
     {StoreSpare, "store-spare", ByWriter, false, "lets a full disk record a failed `commit`",
      "at a start of a class with `sync`", "when it becomes `store-syncing`"},
     {StoreSeeded, "store-seeded", OnChange, true, "marks a log that began on a store with data",
-     "when `hasData()` is true at a new member that does not make that data the first snapshot",
+     "when a start applies the whole log to a store without a mark whose `hasData()` is true",
      "if its class has no `sync`, and it starts with an empty store before its first entry"},
     {StoreUncopied, "store-uncopied", OnChange, true, "marks a store whose copy is still due",
      "when a new member without `hasData()` cannot copy its store", "before the first `load`"},
     {StoreMarked, "store-marked", OnRemoval, true,
      "shows that data without a mark does not come from a `load`",
-     "at a start without a snapshot, after a `sync`, and again after a `load` that leaves a mark",
+     "at a start without a snapshot; after each `sync`; after a `load` that has removed it, if "
+     "the store then has a mark",
      "before each `load`"},
     {StoreFirst, "store-first-NUMBER", OnChange, true, "identifies the store's first state",
-     "before the first commit, unless `save` fails, or varies in a newcomer without `hasData()`, "
-     "or a class with `sync` has no data or founds the cluster",
-     "when a start accepts another store without a mark, before any snapshot"},
+     "at a start with no snapshot and no mark. Not if `save` fails; not if it varies, in a "
+     "newcomer without `hasData()`; and with `sync`, not for an empty store or a cluster's first "
+     "state",
+     "when such a start accepts a store with other data, whose file replaces it"},
 });
 
 std::string_view fixedPartOf(const FileRules& rules) {
