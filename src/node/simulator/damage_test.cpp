@@ -110,6 +110,22 @@ TEST_F(Damage, TheAlarmAlsoCoversADeletedSnapshotThatTheLogDidNotNameYet) {
   expectEverywhere("precious");
 }
 
+TEST_F(Damage, TheLogNamesNoSnapshotThatIsKnownAsLost) {
+  SimulatedMember& member = leader();
+  SimulatedMember& slow = follower();
+  timeline.run(10s);
+  slow.stall(Worker::Log, 10s);  // the compaction waits for it
+  ASSERT_TRUE(write(member, "precious"));
+  member.snapshot(5s);
+  ASSERT_TRUE(eventually([&] { return member.hasReported("Saved"); }));
+  member.folder.erase(fileOf(member, "snapshot"));
+  member.stall(Worker::Machine, 8s);
+  timeline.run(6s);
+  ASSERT_FALSE(member.status().alarms.empty());
+  restart(member);
+  expectEverywhere("precious");
+}
+
 TEST_F(Damage, AFailedRepairIsRepeatedEvenIfTheRecordReadsWellAgain) {
   SimulatedMember& member = follower();
   member.settings.snapshotAfterBytes = 1'000'000;

@@ -75,9 +75,8 @@ class Applier {
   // That snapshot cannot be read. If it is the newest, another is saved, even of the same entry.
   void onSnapshotLost(Index index) { lost_.insert(index); }
   // Whether that snapshot is lost, and a start may still need it.
-  bool isReplacing(Index snapshot) const { return lost_.contains(snapshot); }
-  // The same for any snapshot.
-  bool isReplacing() const { return !lost_.empty(); }
+  bool isLost(Index snapshot) const { return lost_.contains(snapshot); }
+  bool hasLostSnapshot() const { return !lost_.empty(); }
   // The store's files may be gone, too, which no sync() would tell. So it saves whole snapshots.
   void onFilesDeleted();
   // A follower has asked for that snapshot, which is a bare header.

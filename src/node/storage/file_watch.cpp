@@ -127,7 +127,8 @@ void FileWatch::setAlarm(std::string sentence) {
 
 void FileWatch::tick(std::uint64_t identity, Index saved) {
   setAlarm(found_);
-  if (settings_.reserveBytes == 0 || lookAt_ == Time::max()) return;
+  if (settings_.reserveBytes == 0) return log_.retryRepair();
+  if (lookAt_ == Time::max()) return;
   // If the log has lost its file, the other files should be back before it tries again.
   const bool hadLogFailed = std::exchange(hasLogFailed_, !log_.problem().empty());
   if (host_.now() < lookAt_ && (hadLogFailed || !hasLogFailed_)) return;
@@ -161,7 +162,7 @@ void FileWatch::tick(std::uint64_t identity, Index saved) {
     if (found->lacksMemberFile) callbacks_.filesDeleted();
     if (reportIfDamaged(found->memberFile) || found->lacksMemberFile)
       callbacks_.memberFileDamaged();
-    if (reportIfDamaged(found->records)) log_.repair(found->records.error());
+    if (reportIfDamaged(found->records) && !log_.flaw()) log_.repair(found->records.error());
     if (found->log) log_.retryRepair();
     if (found->memberFile && found->records) judgeLog(found->log, found->mayRepair);
     if (const auto& flaw = found->retired) onFlaw(*flaw);

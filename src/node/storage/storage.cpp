@@ -21,7 +21,7 @@ void Storage::onSaveFailed(const wal::Error& error) {
 
 // A start repairs the state from the disk. If that is damaged, too, clients can save the rest.
 void Storage::closeIfCorrupt() {
-  if (!applier_.state().machine().isCorrupt || applier_.isReplacing()) return;
+  if (!applier_.state().machine().isCorrupt || applier_.hasLostSnapshot()) return;
   if (std::ranges::count(alarms_.all(), Error::Code::FilesLost, &Alarm::code) != 0) return;
   node_.close(
       {Error::Code::CorruptState,
@@ -42,7 +42,7 @@ void Storage::forgetTransfersOf(Index index) {
 void Storage::onSnapshotUnreadable(Index index, const wal::Error& error) {
   forgetTransfersOf(index);
   const Index newest = applier_.newestSnapshot();
-  if (index < std::min(log_.durableSnapshot(), newest) || index > newest) return;
+  if (index < log_.durableSnapshot() || index > newest) return;
   applier_.onSnapshotLost(index);
   if (index == newest) transfers.onReplacing(index);
   alarms_.set(Error::Code::SnapshotFails,
@@ -80,7 +80,7 @@ void Storage::onRetiredDamaged(std::uint64_t segment) {
 
 // A wrong state must not spread. And to a follower, blocks are a sign of its leader's life.
 bool Storage::serveBlock(LinkId link, const BlockRequest& request, bool hasDiverged) {
-  if (!server_.isLeader() || hasDiverged || applier_.isReplacing(request.snapshot)) {
+  if (!server_.isLeader() || hasDiverged || applier_.isLost(request.snapshot)) {
     links_.send(link, BlockResponse{request.snapshot, request.number});
     return false;
   }
@@ -113,7 +113,7 @@ void Storage::watchDisk() {
   event::DiskFailed failed{StoreSnapshot, transfers.storeProblem(applier_.lastApplied())};
   if (failed.cause.empty()) failed = {SaveSnapshot, applier_.saveProblem()};
   if (failed.cause.empty()) failed = {RemoveSnapshot, oldSnapshots_.problem()};
-  if (failed.cause.empty() && applier_.isReplacing()) return;  // SnapshotFails stays as it is
+  if (failed.cause.empty() && applier_.hasLostSnapshot()) return;  // SnapshotFails stays as it is
   alarms_.set(Error::Code::SnapshotFails,
               failed.cause.empty() ? "" : sentenceOf(failed) + " It keeps trying.");
 }
@@ -142,8 +142,9 @@ void Storage::placeBacklog() {
 }
 
 // An entry that is compacted before it is written would be missing from the history. That is worth
-// it only if the log cannot be written otherwise.
+// it only if the log cannot be written otherwise. A log that names a lost snapshot bars a start.
 bool Storage::mayCompact() const {
+  if (applier_.isLost(applier_.lastSaved())) return false;
   if (!retention_.isOn() || applier_.lastSaved() <= server_.durableIndex) return true;
   const std::optional<LogQueue::Unreadable>& lost = log_.unreadable();
   return log_.lacksRoom() || (!log_.problem().empty() && lost && lost->lasts());
@@ -198,7 +199,9 @@ bool Storage::finishSaving() {
   applier_.saveIfDue();
   if (applier_.isSnapshotRequested() && !applier_.awaitsLoad()) return false;
   if (mayCompact() && applier_.lastSaved() > server_.log.baseIndex()) compactToSaved();
-  if (log_.problem().empty() && log_.durableSnapshot() < applier_.lastSaved()) return false;
+  const Index saved = applier_.lastSaved();
+  if (log_.problem().empty() && log_.durableSnapshot() < saved && !applier_.isLost(saved))
+    return false;
   removeOldFiles(0);
   return !isRemoving();
 }
