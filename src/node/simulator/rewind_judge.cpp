@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "machine/replicated.h"
+#include "node/limits.h"
 #include "node/storage/restore_points.h"
 #include "wal/format.h"
 
@@ -47,6 +48,10 @@ void RewindJudge::stepped(const SimulatedMember& member, const Effects& effects,
   if (progress.stored == Index{0}) progress.excused = std::max(progress.excused, progress.fetched);
   progress.known = std::max(progress.known, server.commitIndex);
   progress.stored = std::max(progress.stored, std::min(server.commitIndex, server.durableIndex));
+  progress.unwrittenBytes = 0;
+  const Index written = std::max(server.durableIndex, server.log.baseIndex());
+  for (const Entry& entry : server.log.from(std::min(written, server.log.lastIndex()) + 1))
+    progress.unwrittenBytes += entryOverheadBytes + entry.command.bytes().size();
   Index index = effects.apply.first;
   for (const Entry& entry : effects.apply.entries)
     noteCommit(std::exchange(index, index + 1), entry);
@@ -60,8 +65,9 @@ bool RewindJudge::hasFlippedBit(const SimulatedMember& member) {
 void RewindJudge::noteRoom(const SimulatedMember& member) {
   const wal::MemoryFolder& folder = member.folder;
   if (folder.capacity() == UINT64_MAX) return;
-  members_[member.number()].hasLackedRoom |=
-      folder.freeInodes() < 3 || folder.capacity() < (5 * folder.usedBytes() / 2) + 30'000;
+  Progress& progress = members_[member.number()];
+  const std::uint64_t bytes = folder.usedBytes() + progress.unwrittenBytes;
+  progress.hasLackedRoom |= folder.freeInodes() < 3 || folder.capacity() < (5 * bytes / 2) + 30'000;
 }
 
 void RewindJudge::lostHistory(const SimulatedMember& member, const HistoryLoss& loss) {

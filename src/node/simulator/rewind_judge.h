@@ -31,6 +31,7 @@ class RewindJudge final : public Judge {
     Index applied = 0;  // by its present process
     Index excused = 0;  // the history up to there may be gone
     Index fetched = 0;
+    std::uint64_t unwrittenBytes = 0;  // of the entries that wait for its disk
     bool hasLackedRoom = false;
   };
 
