@@ -53,7 +53,7 @@ Candidacy Handover::candidacyOf(ServerId member) const {
   const auto found = peers_.find(member);
   if (found == peers_.end()) return {};
   const Peer& peer = found->second;
-  if (node_.links.isAnswering(peer.heardOn)) return peer.candidacy;
+  if (node_.links.isOfAnsweringPeer(peer.heardOn)) return peer.candidacy;
   if (node_.links.to(member) != 0 && !node_.links.speaks(member, handoverProtocol)) return {};
   return {.priority = peer.candidacy.priority, .isReady = false};
 }

@@ -47,7 +47,7 @@ HealthReport ClusterHealth::reportOf(ServerId member) const {
   if (member == server_.id)
     return {!log_.problem().empty(), isLogStalled_, server_.durableIndex, lacksEntries_};
   const auto found = received_.find(member);
-  if (found == received_.end() || !links_.isAnswering(found->second.link)) return {};
+  if (found == received_.end() || !links_.isOfAnsweringPeer(found->second.link)) return {};
   return found->second.report;
 }
 

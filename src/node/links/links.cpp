@@ -288,6 +288,12 @@ bool Links::isAnswering(LinkId id) const {
          found->second.lastReceivedAt >= since;
 }
 
+bool Links::isOfAnsweringPeer(LinkId id) const {
+  const auto found = links_.find(id);
+  return found != links_.end() && found->second.handshake.isPeer() &&
+         answering().contains(found->second.peer().id);
+}
+
 std::optional<ServerId> Links::largeFrameFrom(LinkId id) const {
   const auto found = links_.find(id);
   if (found == links_.end() || !found->second.handshake.isPeer()) return std::nullopt;

@@ -63,6 +63,8 @@ class Links {
   ServerSet answering() const;
   // Whether that connection leads to a member, and something has arrived on it recently.
   bool isAnswering(LinkId id) const;
+  // The same for any connection of that member. One with a longer timeout sends less often.
+  bool isOfAnsweringPeer(LinkId id) const;
   // The member from which a large frame is arriving on that connection.
   std::optional<ServerId> largeFrameFrom(LinkId id) const;
   // The connected members that speak this version of the protocol.

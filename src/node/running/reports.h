@@ -26,11 +26,11 @@ class Reports {
     reports_.insert_or_assign(from, std::move(received));
   }
 
-  // Null if its connection is closed or silent, since the member may have restarted.
+  // Null if the member is silent, or if its connection is closed: it may have restarted.
   const Received* of(ServerId member) const {
     const auto found = reports_.find(member);
-    return found != reports_.end() && links_.isAnswering(found->second.link) ? &found->second
-                                                                             : nullptr;
+    return found != reports_.end() && links_.isOfAnsweringPeer(found->second.link) ? &found->second
+                                                                                   : nullptr;
   }
 
   // Returns the lag from that leader's report.

@@ -44,6 +44,24 @@ TEST_F(Health, ASuccessorWhoseDiskBrokeWhileIdleKeepsItsLeader) {
   EXPECT_EQ(follower().status().problemCode, Error::Code::CannotWrite);
 }
 
+TEST_F(Health, ABrokenMemberWithALongerTimeoutNeverLooksHealthy) {
+  SimulatedMember& broken = follower();
+  SimulatedMember& observer = otherFollower();
+  for (const auto& [member, timeout] : {std::pair(&broken, 800ms), std::pair(&observer, 150ms)}) {
+    member->crash(Crash::Kill);
+    member->settings.electionTimeout = timeout;
+  }
+  ASSERT_TRUE(broken.start() && observer.start());
+  timeline.run(5s);
+  const auto looksHealthy = [&] {
+    broken.folder.failNextSync();
+    return observer.status().failureTolerance != 0;
+  };
+  leader().call({}, 1s);
+  ASSERT_TRUE(eventually([&] { return !looksHealthy(); }));
+  EXPECT_FALSE(timeline.runUntil(looksHealthy, 20s));
+}
+
 TEST_F(Health, ASuccessorWhoseDiskHungDeposesNoLeaderAfterwards) {
   const Term term = leader().status().term;
   follower().stall(Worker::Log, 4s);
