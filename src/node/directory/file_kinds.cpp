@@ -45,7 +45,9 @@ constexpr auto rows = std::to_array<FileRules>({
      "at a recovery or restore that retires them, or when a peer connects that has the list",
      "if that recovery fails"},
     {StoreCopy, "store-copy-NUMBER", AtStart, false, "a backup of what the store had before",
-     "before a store that may have other data is used; a ninth copy fails", "when you delete it"},
+     "before a store that may have other data is used, unless the directory has 16, or 8 if that "
+     "store may be empty",
+     "when you delete it"},
     {Unconfirmed, "unconfirmed", OnRemoval, true,
      "marks a fetched state that no digest has confirmed", "with a fetched snapshot",
      "when digests agree, or the class has none"},

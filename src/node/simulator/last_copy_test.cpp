@@ -127,9 +127,11 @@ TEST_F(LastCopy, CopiesHaveABoundAndNeedRoom) {
 TEST_F(LastCopy, AClassWhoseBytesNeverRepeatAlwaysStartsWithAWipedStore) {
   found({.tellsOfData = false, .saveStamp = 100});
   for (int i = 0; i < 12; ++i) ASSERT_EQ(startWith({}), "");
-  EXPECT_EQ(copies(), maxStoreCopies);
+  EXPECT_EQ(copies(), 8U);
   EXPECT_TRUE(first.hasReported("Give the class hasData()"));
   EXPECT_FALSE(first.hasReported("different stores"));
+  EXPECT_EQ(startWith({.firstState = 1, .mark = Mark{1, 1, 1}.bytes()}), "");
+  EXPECT_EQ(copies(), 9U);
 }
 
 TEST_F(LastCopy, AClassThatCannotSaveAnEmptyStoreRestores) {

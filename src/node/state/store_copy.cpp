@@ -47,7 +47,8 @@ wal::Result<> trySave(const machine::Machine& machine, SnapshotSink& sink) {
 }
 
 // A backup begins with its size, so the machine saves twice. Equal data is kept once.
-wal::Result<> keepStoreCopy(wal::Folder& folder, const machine::Machine& machine) {
+wal::Result<> keepStoreCopy(wal::Folder& folder, const machine::Machine& machine,
+                            std::uint64_t most) {
   StreamHash data;
   if (wal::Result<> saved = trySave(machine, data); !saved || data.size == 0) return saved;
   const std::string name = wal::numberedName(fileName(FileKind::StoreCopy), data.hash);
@@ -55,8 +56,8 @@ wal::Result<> keepStoreCopy(wal::Folder& folder, const machine::Machine& machine
   if (!directory) return std::unexpected(directory.error());
   const std::vector<std::string> copies = directory->namesOf(FileKind::StoreCopy);
   if (std::ranges::count(copies, name) != 0) return folder.sync();
-  if (copies.size() >= maxStoreCopies) {
-    return std::unexpected(words("The directory has ", maxStoreCopies, " files ",
+  if (copies.size() >= most) {
+    return std::unexpected(words("The directory has ", copies.size(), " files ",
                                  fileName(FileKind::StoreCopy),
                                  "* already, which must be moved away first."));
   }
@@ -74,7 +75,7 @@ wal::Result<> keepStoreCopy(wal::Folder& folder, const machine::Machine& machine
 wal::Result<> copyOrWarn(wal::Folder& folder, const machine::Machine& machine, bool mayBeEmpty,
                          const OnUncopied& onUncopied) {
   if (machine.storedMark() == Mark() && machine.hasData() == false) return {};
-  const wal::Result<> kept = keepStoreCopy(folder, machine);
+  const wal::Result<> kept = keepStoreCopy(folder, machine, maxStoreCopies / (mayBeEmpty ? 2 : 1));
   if (kept) return {};
   const wal::Error& error = kept.error();
   const bool isOfDisk = !error.path.empty();

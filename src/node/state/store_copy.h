@@ -11,7 +11,9 @@
 
 namespace raft::node {
 
-constexpr std::uint64_t maxStoreCopies = 8;
+// A store that may be empty gets no copy beyond half of that, since a save() whose bytes never
+// repeat would leave none for a store that has data.
+constexpr std::uint64_t maxStoreCopies = 16;
 
 // Gets the reason for which a store has no copy.
 using OnUncopied = std::function<void(const std::string&)>;
