@@ -20,6 +20,17 @@ class Damage : public KnownFailure {
   static bool hasLostFiles(const SimulatedMember& member) {
     return std::ranges::count(member.status().alarms, Error::Code::FilesLost, &Alarm::code) != 0;
   }
+  // Afterwards the leader has a damaged snapshot, whose compaction waits for a follower.
+  void damageUnnamedSnapshot() {
+    timeline.run(10s);
+    follower().stall(Worker::Log, 10s);
+    ASSERT_TRUE(write(leader(), "precious"));
+    const std::string older = fileOf(leader(), "snapshot-");
+    leader().snapshot(5s);
+    ASSERT_TRUE(eventually([&] { return fileOf(leader(), "snapshot-") != older; }));
+    timeline.run(100ms);
+    leader().folder.flipBit(fileOf(leader(), "snapshot-"), 0);
+  }
   static void restart(SimulatedMember& member) {
     member.crash(Crash::PowerCut);
     ASSERT_TRUE(member.start());
@@ -112,16 +123,36 @@ TEST_F(Damage, TheAlarmAlsoCoversADeletedSnapshotThatTheLogDidNotNameYet) {
 
 TEST_F(Damage, TheLogNamesNoSnapshotThatIsKnownAsLost) {
   SimulatedMember& member = leader();
-  SimulatedMember& slow = follower();
-  timeline.run(10s);
-  slow.stall(Worker::Log, 10s);  // the compaction waits for it
-  ASSERT_TRUE(write(member, "precious"));
-  member.snapshot(5s);
-  ASSERT_TRUE(eventually([&] { return member.hasReported("Saved"); }));
-  member.folder.erase(fileOf(member, "snapshot"));
+  damageUnnamedSnapshot();
   member.stall(Worker::Machine, 8s);
   timeline.run(6s);
   ASSERT_FALSE(member.status().alarms.empty());
+  restart(member);
+  expectEverywhere("precious");
+}
+
+TEST_F(Damage, AStopKeepsTheLogIfALostSnapshotCannotBeReplaced) {
+  SimulatedMember& member = leader();
+  damageUnnamedSnapshot();
+  member.folder.setCapacity(UINT64_MAX, 1);
+  ASSERT_TRUE(eventually([&] { return member.hasReported("saves a new snapshot"); }));
+  member.stop();
+  ASSERT_TRUE(stops(member));
+  member.folder.setCapacity(UINT64_MAX);
+  ASSERT_TRUE(member.start());
+  expectEverywhere("precious");
+}
+
+TEST_F(Damage, ALostSnapshotIsReplacedOnADiskWithRoomForTwo) {
+  SimulatedMember& member = leader();
+  for (SimulatedMember& each : cluster.members) each.contents.ballastBytes = 200'000;
+  ASSERT_TRUE(cluster.await(member.snapshot(5s)));
+  damageUnnamedSnapshot();
+  member.folder.setCapacity(member.folder.usedBytes() + 100'000);
+  ASSERT_TRUE(eventually([&] { return member.hasReported("saves a new snapshot"); }));
+  timeline.run(20s);
+  EXPECT_EQ(std::ranges::count(member.status().alarms, Error::Code::SnapshotFails, &Alarm::code),
+            0);
   restart(member);
   expectEverywhere("precious");
 }

@@ -20,6 +20,7 @@ bool canRewind(const SimulatedMember& member) {
 }  // namespace
 
 void RewindJudge::beforeStart(SimulatedMember& member) {
+  members_[member.number()].unwrittenBytes = 0;
   noteRoom(member);
   if (std::exchange(members_[member.number()].applied, 0) != Index{0} && canRewind(member))
     check(member);

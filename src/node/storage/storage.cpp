@@ -142,9 +142,10 @@ void Storage::placeBacklog() {
 }
 
 // An entry that is compacted before it is written would be missing from the history. That is worth
-// it only if the log cannot be written otherwise. A log that names a lost snapshot bars a start.
+// it only if the log cannot be written otherwise. A log that names a lost snapshot bars a start,
+// but on a short disk only that makes room for its replacement.
 bool Storage::mayCompact() const {
-  if (applier_.isLost(applier_.lastSaved())) return false;
+  if (applier_.isLost(applier_.lastSaved()) && space.hasSpareRoom()) return false;
   if (!retention_.isOn() || applier_.lastSaved() <= server_.durableIndex) return true;
   const std::optional<LogQueue::Unreadable>& lost = log_.unreadable();
   return log_.lacksRoom() || (!log_.problem().empty() && lost && lost->lasts());
@@ -198,10 +199,10 @@ void Storage::removeOldFiles(Index neededEntry) {
 bool Storage::finishSaving() {
   applier_.saveIfDue();
   if (applier_.isSnapshotRequested() && !applier_.awaitsLoad()) return false;
-  if (mayCompact() && applier_.lastSaved() > server_.log.baseIndex()) compactToSaved();
-  const Index saved = applier_.lastSaved();
-  if (log_.problem().empty() && log_.durableSnapshot() < saved && !applier_.isLost(saved))
-    return false;
+  if (const Index saved = applier_.lastSaved(); !applier_.isLost(saved)) {
+    if (mayCompact() && saved > server_.log.baseIndex()) compactToSaved();
+    if (log_.problem().empty() && log_.durableSnapshot() < saved) return false;
+  }
   removeOldFiles(0);
   return !isRemoving();
 }
