@@ -125,20 +125,30 @@ TEST_F(Damage, TheLogNamesNoSnapshotThatIsKnownAsLost) {
   SimulatedMember& member = leader();
   damageUnnamedSnapshot();
   member.stall(Worker::Machine, 8s);
-  timeline.run(6s);
+  ASSERT_TRUE(eventually([&] { return member.hasReported("saves a new snapshot"); }));
+  member.folder.setCapacity(member.folder.usedBytes() + 5000);  // short, but enough for a save
+  timeline.run(5s);
   ASSERT_FALSE(member.status().alarms.empty());
   restart(member);
+  expectEverywhere("precious");
+}
+
+TEST_F(Damage, ACorruptStateStopsAMemberWhoseStartDoesNotNeedTheLostSnapshot) {
+  SimulatedMember& member = leader();
+  damageUnnamedSnapshot();
+  member.mayRot = member.contents.isRotten = true;
+  ASSERT_TRUE(stops(member));
+  ASSERT_TRUE(member.start());
   expectEverywhere("precious");
 }
 
 TEST_F(Damage, AStopKeepsTheLogIfALostSnapshotCannotBeReplaced) {
   SimulatedMember& member = leader();
   damageUnnamedSnapshot();
-  member.folder.setCapacity(UINT64_MAX, 1);
-  ASSERT_TRUE(eventually([&] { return member.hasReported("saves a new snapshot"); }));
+  member.folder.failNextNameChange(0);
+  ASSERT_TRUE(eventually([&] { return member.hasReported("cannot save a snapshot"); }));
   member.stop();
   ASSERT_TRUE(stops(member));
-  member.folder.setCapacity(UINT64_MAX);
   ASSERT_TRUE(member.start());
   expectEverywhere("precious");
 }
@@ -148,8 +158,9 @@ TEST_F(Damage, ALostSnapshotIsReplacedOnADiskWithRoomForTwo) {
   for (SimulatedMember& each : cluster.members) each.contents.ballastBytes = 200'000;
   ASSERT_TRUE(cluster.await(member.snapshot(5s)));
   damageUnnamedSnapshot();
-  member.folder.setCapacity(member.folder.usedBytes() + 100'000);
-  ASSERT_TRUE(eventually([&] { return member.hasReported("saves a new snapshot"); }));
+  member.folder.failNextNameChange(0);  // so the disk fills between two tries
+  ASSERT_TRUE(eventually([&] { return member.hasReported("cannot save a snapshot"); }));
+  member.folder.setCapacity(member.folder.usedBytes());
   timeline.run(20s);
   EXPECT_EQ(std::ranges::count(member.status().alarms, Error::Code::SnapshotFails, &Alarm::code),
             0);

@@ -74,7 +74,7 @@ class Applier {
   }
   // That snapshot cannot be read. If it is the newest, another is saved, even of the same entry.
   void onSnapshotLost(Index index) { lost_.insert(index); }
-  // Whether that snapshot is lost, and a start may still need it.
+  // Whether that snapshot is lost, and the log names no later one yet.
   bool isLost(Index snapshot) const { return lost_.contains(snapshot); }
   bool hasLostSnapshot() const { return !lost_.empty(); }
   // The store's files may be gone, too, which no sync() would tell. So it saves whole snapshots.

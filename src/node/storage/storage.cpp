@@ -21,7 +21,8 @@ void Storage::onSaveFailed(const wal::Error& error) {
 
 // A start repairs the state from the disk. If that is damaged, too, clients can save the rest.
 void Storage::closeIfCorrupt() {
-  if (!applier_.state().machine().isCorrupt || applier_.hasLostSnapshot()) return;
+  if (!applier_.state().machine().isCorrupt) return;
+  if (applier_.isLost(log_.durableSnapshot()) || applier_.isLost(server_.log.baseIndex())) return;
   if (std::ranges::count(alarms_.all(), Error::Code::FilesLost, &Alarm::code) != 0) return;
   node_.close(
       {Error::Code::CorruptState,
@@ -142,10 +143,10 @@ void Storage::placeBacklog() {
 }
 
 // An entry that is compacted before it is written would be missing from the history. That is worth
-// it only if the log cannot be written otherwise. A log that names a lost snapshot bars a start,
-// but on a short disk only that makes room for its replacement.
+// it only if the log cannot be written otherwise. A log that names a lost snapshot bars a start.
+// That is worth it only if the replacement has failed for want of the older files' room.
 bool Storage::mayCompact() const {
-  if (applier_.isLost(applier_.lastSaved()) && space.hasSpareRoom()) return false;
+  if (applier_.isLost(applier_.lastSaved()) && !space.snapshotLacksRoom()) return false;
   if (!retention_.isOn() || applier_.lastSaved() <= server_.durableIndex) return true;
   const std::optional<LogQueue::Unreadable>& lost = log_.unreadable();
   return log_.lacksRoom() || (!log_.problem().empty() && lost && lost->lasts());
