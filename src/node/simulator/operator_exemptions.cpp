@@ -140,6 +140,24 @@ bool OperatorJudge::hasRivalsEntry(const Process& process, const Leadership& lea
   });
 }
 
+// Two leaders of one term may begin it with equal entries. Members compare no contents, so an entry
+// that the first has written in this directory proves as much as a different one.
+bool OperatorJudge::hasBroughtRivalsTerm(const Process& process,
+                                         const Leadership& leadership) const {
+  const Term brought =
+      process.hasStepped ? process.firstLastTerm : process.volume.lineage.entries.back().term;
+  return brought == leadership.term && ledger_.isForked(process.key()) &&
+         std::ranges::any_of(leaderships_, [&](const Leadership& rival) {
+           const auto isOwn = [&](const Process* it) {
+             return it != &process && it->original == process.original;
+           };
+           const auto follower = rival.firstFollowers.find(process.id);
+           return &rival != &leadership && rival.term == leadership.term &&
+                  (isOwn(rival.leader) ||
+                   (follower != rival.firstFollowers.end() && isOwn(follower->second)));
+         });
+}
+
 // Whether a leader of its time lacks one of its entries, which only the operator can have caused:
 // by taking an entry from a member where the two logs part, or by having a term used twice.
 bool OperatorJudge::isAhead(const Process& process) const {
@@ -147,9 +165,9 @@ bool OperatorJudge::isAhead(const Process& process) const {
   return std::ranges::any_of(leaderships_, [&](const Leadership& it) {
     if (it.leader->key() != process.key() || it.leader->endedAt < process.startedAt) return false;
     const std::size_t parting = sharedLength(own, it.entries);
-    return parting < own.size() &&
-           (ledger_.wasTaken(process.key(), own, parting) ||
-            ledger_.wasTaken(process.key(), it.entries, parting) || hasRivalsEntry(process, it));
+    if (parting == own.size()) return hasBroughtRivalsTerm(process, it);
+    return ledger_.wasTaken(process.key(), own, parting) ||
+           ledger_.wasTaken(process.key(), it.entries, parting) || hasRivalsEntry(process, it);
   });
 }
 

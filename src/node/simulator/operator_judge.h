@@ -121,6 +121,7 @@ class OperatorJudge {
   void checkReusedTerm(const Process& process, const Leadership& leadership, Index matchIndex);
   void checkLastCopy(const Process& process, std::size_t firstDeleted, const Leadership* sender);
   bool hasRivalsEntry(const Process& process, const Leadership& leadership) const;
+  bool hasBroughtRivalsTerm(const Process& process, const Leadership& leadership) const;
   bool isAhead(const Process& process) const;
   bool isBehind(const Process& process) const;
   bool hasCauseToStop(const Process& process, Error::Code code);

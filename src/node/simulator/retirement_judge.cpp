@@ -40,9 +40,14 @@ bool RetirementJudge::retires(const Process& successor, const Process& old) cons
   });
 }
 
-// Until the successor's first election, it may find that the old cluster has a quorum.
 void RetirementJudge::watch(std::size_t number) {
-  Order& order = orders_[number];
+  noteQuorum(orders_[number]);
+  if (!orders_[number].hasLed) timeline_.after(10ms, [this, number] { watch(number); });
+}
+
+// From its start to its first election, the successor may find that the old cluster has a quorum.
+void RetirementJudge::noteQuorum(Order& order) const {
+  if (order.hasLed) return;
   bool isLooking = false;
   bool hasQuorum = false;
   for (const Process& it : processes_) {
@@ -54,13 +59,13 @@ void RetirementJudge::watch(std::size_t number) {
     hasQuorum |= isOld && (status.leader || !status.noQuorum);
   }
   order.mayHaveMetQuorum |= isLooking && hasQuorum;
-  if (!order.hasLed) timeline_.after(10ms, [this, number] { watch(number); });
 }
 
 void RetirementJudge::started(Volume& volume) {
   SimulatedMember& member = volume.member;
   const auto file = readRosterFile(member.folder).value_or(std::nullopt);
   Process& process = processes_.emplace_back(Process{volume, file ? file->roster : Roster()});
+  for (Order& order : orders_) noteQuorum(order);
   for (const Process& other : processes_) {
     if (retires(other, process)) process.successor = &other;
   }

@@ -42,6 +42,7 @@ class RetirementJudge {
     const Process* successor = nullptr;  // was up at its start
   };
   void watch(std::size_t number);
+  void noteQuorum(Order& order) const;
   bool isOrdered(const ClusterKey& cluster) const;
   bool isOfCopy(const Order& order) const;
   bool retires(const Process& successor, const Process& old) const;
