@@ -149,7 +149,7 @@ bool OperatorJudge::hasBroughtRivalsTerm(const Process& process,
   return brought == leadership.term && ledger_.isForked(process.key()) &&
          std::ranges::any_of(leaderships_, [&](const Leadership& rival) {
            const auto isOwn = [&](const Process* it) {
-             return it != &process && it->original == process.original;
+             return it != &process && it->directory == process.directory;
            };
            const auto follower = rival.firstFollowers.find(process.id);
            return &rival != &leadership && rival.term == leadership.term &&
@@ -158,8 +158,8 @@ bool OperatorJudge::hasBroughtRivalsTerm(const Process& process,
          });
 }
 
-// Whether a leader of its time lacks one of its entries, which only the operator can have caused:
-// by taking an entry from a member where the two logs part, or by having a term used twice.
+// Whether it has an entry from outside the history of a leader of its time. Only the operator can
+// cause that: by taking an entry from a member where the logs part, or by having a term used twice.
 bool OperatorJudge::isAhead(const Process& process) const {
   const StoredLog& own = process.volume.lineage.entries;
   return std::ranges::any_of(leaderships_, [&](const Leadership& it) {
