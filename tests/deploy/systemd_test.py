@@ -13,7 +13,7 @@ from server.support.release import COMMITS, server_of
 from server.support.servers import PROGRAM
 from server.support.units import BACKUP, MEMBER, TIMER, UNITS
 from support.marks import THOROUGH, mark
-from support.process import ROOT, ProcessTest
+from support.process import ROOT, ProcessTest, outside
 from support.skips import need
 
 MARK = mark(tier=THOROUGH, needs=("raftlab-server",), timeout=1800)
@@ -43,7 +43,8 @@ class Systemd(ProcessTest):
         if os.getuid() != 0 or platform.machine() != "x86_64":
             raise unittest.SkipTest("it needs root on x86-64")
         if not SYSTEM.exists():
-            made = subprocess.run(["sh", "-c", MAKE_SYSTEM, SYSTEM], cwd=ROOT, check=False)
+            with outside():
+                made = subprocess.run(["sh", "-c", MAKE_SYSTEM, SYSTEM], cwd=ROOT, check=False)
             need(made.returncode != 77, "a mirror of Debian")
             made.check_returncode()
         subprocess.run(["cp", "-a", SYSTEM, self.folder], check=True)
