@@ -29,8 +29,8 @@ constexpr auto rows = std::to_array<FileRules>({
     {Snapshot, "snapshot-NUMBER", AtStart, true, "the state after that entry",
      "when one is saved or fetched",
      "when no log, follower or history needs it; one of the history also when an earlier one and "
-     "the log replace it, when it is corrupt, for lack of space, and at a recovery. A start "
-     "removes one that the log has not named"},
+     "the log replace it, when it is corrupt, for lack of space, and at a recovery. One that "
+     "the log has not named goes at a start, or if it is corrupt and its rewrite fails"},
     {Reserve, "reserve", ByWriter, false, "space reserved for a full disk", "after a start",
      "never, but copies may omit it"},
     {Lock, "lock", ByWriter, false, "a running member locks it", "at a start",

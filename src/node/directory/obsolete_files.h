@@ -17,7 +17,7 @@ struct NeededFiles {
       {};                                    // retired segments that are damaged, or copied in full
   Index firstSnapshot = 0;                   // that the log on the disk or the history begins with
   Index lastSnapshot = UINT64_MAX;           // that the log may come to name
-  std::vector<Index> uselessSnapshots = {};  // of the history: damaged, or larger than their log
+  std::vector<Index> uselessSnapshots = {};  // damaged, or larger than their part of the history
   std::vector<Index> beingSent = {};
   bool keepsUnfinished = true;  // a worker may be writing a snapshot
 

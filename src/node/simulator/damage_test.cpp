@@ -133,6 +133,18 @@ TEST_F(Damage, TheLogNamesNoSnapshotThatIsKnownAsLost) {
   expectEverywhere("precious");
 }
 
+TEST_F(Damage, TheRemovalOfALostSnapshotSparesASlowReplacementOfTheSameName) {
+  SimulatedMember& member = leader();
+  damageUnnamedSnapshot();
+  const std::string lost = fileOf(member, "snapshot-");
+  member.stall(Worker::Machine, 4s);
+  ASSERT_TRUE(eventually([&] { return member.hasReported("saves a new snapshot"); }));
+  ASSERT_TRUE(eventually([&] { return member.status().alarms.empty(); }));
+  EXPECT_TRUE(member.folder.files().contains(lost));
+  restart(member);
+  expectEverywhere("precious");
+}
+
 TEST_F(Damage, ACorruptStateStopsAMemberWhoseStartDoesNotNeedTheLostSnapshot) {
   SimulatedMember& member = leader();
   damageUnnamedSnapshot();
@@ -145,11 +157,29 @@ TEST_F(Damage, ACorruptStateStopsAMemberWhoseStartDoesNotNeedTheLostSnapshot) {
 TEST_F(Damage, AStopKeepsTheLogIfALostSnapshotCannotBeReplaced) {
   SimulatedMember& member = leader();
   damageUnnamedSnapshot();
-  member.folder.failNextNameChange(0);
-  ASSERT_TRUE(eventually([&] { return member.hasReported("cannot save a snapshot"); }));
+  const std::function<void()> fail = [] { throw std::runtime_error("a lasting flaw"); };
+  member.contents.onSave = &fail;
+  ASSERT_TRUE(eventually([&] { return member.hasReported("a lasting flaw"); }));
+  member.folder.setCapacity(member.folder.usedBytes());
+  timeline.run(20s);
   member.stop();
   ASSERT_TRUE(stops(member));
   ASSERT_TRUE(member.start());
+  expectEverywhere("precious");
+}
+
+TEST_F(Damage, ASnapshotThatReadsWellAgainIsKeptIfTheOlderOneIsGone) {
+  SimulatedMember& member = leader();
+  ASSERT_TRUE(cluster.await(member.snapshot(5s)));
+  const std::string older = fileOf(member, "snapshot-");
+  damageUnnamedSnapshot();
+  member.folder.erase(older);
+  const std::function<void()> fail = [] { throw std::runtime_error("a lasting flaw"); };
+  member.contents.onSave = &fail;
+  ASSERT_TRUE(eventually([&] { return member.hasReported("a lasting flaw"); }));
+  member.folder.undoFlips();
+  timeline.run(20s);
+  restart(member);
   expectEverywhere("precious");
 }
 
@@ -161,6 +191,24 @@ TEST_F(Damage, ALostSnapshotIsReplacedOnADiskWithRoomForTwo) {
   member.folder.failNextNameChange(0);  // so the disk fills between two tries
   ASSERT_TRUE(eventually([&] { return member.hasReported("cannot save a snapshot"); }));
   member.folder.setCapacity(member.folder.usedBytes());
+  timeline.run(20s);
+  EXPECT_EQ(std::ranges::count(member.status().alarms, Error::Code::SnapshotFails, &Alarm::code),
+            0);
+  restart(member);
+  expectEverywhere("precious");
+}
+
+TEST_F(Damage, ALostSnapshotIsReplacedIfTheClassItselfLacksRoomToSave) {
+  SimulatedMember& member = leader();
+  for (SimulatedMember& each : cluster.members) each.contents.ballastBytes = 200'000;
+  ASSERT_TRUE(cluster.await(member.snapshot(5s)));
+  damageUnnamedSnapshot();
+  const std::uint64_t quota = member.folder.usedBytes();  // the disk's figures do not show it
+  const std::function<void()> writeScratchFile = [&] {
+    if (member.folder.usedBytes() + 100'000 > quota) throw std::runtime_error("no space left");
+  };
+  member.contents.onSave = &writeScratchFile;
+  ASSERT_TRUE(eventually([&] { return member.hasReported("saves a new snapshot"); }));
   timeline.run(20s);
   EXPECT_EQ(std::ranges::count(member.status().alarms, Error::Code::SnapshotFails, &Alarm::code),
             0);

@@ -91,6 +91,24 @@ TEST_F(LastCopy, WithoutRoomForACopyTheMemberServesAndKeepsItsLog) {
   EXPECT_TRUE(eventually([&] { return !first.store.isOnlyCached; }));
 }
 
+TEST_F(LastCopy, ARewriteWhoseSnapshotIsLostSavesAnother) {
+  first.settings.reserveBytes = 4096;  // lets it watch its files
+  found({.syncs = true});
+  const auto newest = [&] {
+    return std::ranges::max(Directory::list(first.folder).value().namesOf(FileKind::Snapshot));
+  };
+  const std::string older = newest();
+  failSync();
+  ASSERT_TRUE(first.start());
+  first.stall(Worker::Log, 5s);
+  ASSERT_TRUE(eventually([&] { return newest() != older; }));
+  timeline.run(100ms);
+  first.folder.flipBit(newest(), 0);
+  EXPECT_TRUE(eventually([&] { return !first.store.isOnlyCached; }));
+  EXPECT_TRUE(first.hasReported("saves a new snapshot"));
+  EXPECT_TRUE(write(first));
+}
+
 TEST_F(LastCopy, OtherDataIsRefusedButNotTheFirstState) {
   found({.commits = {{.firstState = 1000}}});
   EXPECT_THAT(startWith({.firstState = 2000}), HasSubstr("has data of its own"));

@@ -78,6 +78,8 @@ struct Contents {
   // Blanks that begin each snapshot, so that equal states have different bytes.
   std::uint64_t paddingBytes = 0;
   std::uint64_t stamp = 0;  // unless it is 0, a snapshot has it, and load() skips it
+  // Unless it is null, save() calls it first. It may throw.
+  const std::function<void()>* onSave = nullptr;
 
   std::string text(MachineVersion version) const {
     RAFT_ASSERT(!isInTransaction, "a store is committed before it is frozen or saved");
@@ -87,6 +89,7 @@ struct Contents {
                  stamp == 0 ? "" : words(" ", stamp), " ", mark);
   }
   void save(SnapshotSink& sink) const {
+    if (onSave != nullptr) (*onSave)();
     const std::string all = text(sink.version);
     sink.isCorrupt = isRotten;
     sink.write(std::string_view(all).substr(0, all.size() / 2));

@@ -73,7 +73,7 @@ class Applier {
     return requested_ > newestSnapshot_ || (isNewestLost() && saveProblem_.empty());
   }
   // That snapshot cannot be read. If it is the newest, another is saved, even of the same entry.
-  void onSnapshotLost(Index index) { lost_.insert(index); }
+  void onSnapshotLost(Index index);
   // Whether that snapshot is lost, and the log names no later one yet.
   bool isLost(Index snapshot) const { return lost_.contains(snapshot); }
   bool hasLostSnapshot() const { return !lost_.empty(); }
@@ -96,6 +96,7 @@ class Applier {
   bool isMachineAvailable() const { return !isMachineOnWorker_ && pendingRestore_ == Index{0}; }
   const machine::ReplicatedState& state() const { return state_; }
   Index lastApplied() const { return lastApplied_; }
+  bool isSaving() const { return isSaving_; }
   // The index of the newest snapshot that it has saved, or 0.
   Index lastSaved() const { return lastSaved_; }
   Index newestSnapshot() const { return newestSnapshot_; }

@@ -53,8 +53,6 @@ class DiskSpace {
   std::uint64_t roomForHistory() const;
   // A save or a fetch has met a full disk.
   void onSnapshotLacksRoom();
-  // From then until its next try is due.
-  bool snapshotLacksRoom() const { return host_.now() < snapshotLacksRoomUntil_; }
 
   // The size of the files that a start would read, at the last measurement.
   std::uint64_t dataBytes() const { return sizes_.snapshot + sizes_.log; }

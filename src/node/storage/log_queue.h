@@ -35,7 +35,8 @@ class LogQueue {
   void repair(const wal::Error& damage);
   // That damage, until a checkpoint has replaced the record.
   const std::optional<wal::Error>& flaw() const { return flaw_; }
-  // Tries again if the last try has failed a while ago. Not for files that are known as another's.
+  // Tries again if the last try has failed a while ago. Do not call it if the files are known to be
+  // another member's.
   void retryRepair();
   // Tests the disk with an empty record. problem() has the result when the test has ended.
   void testDisk() { isTestingDisk_ = true; }

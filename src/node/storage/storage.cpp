@@ -19,11 +19,22 @@ void Storage::onSaveFailed(const wal::Error& error) {
   closeIfCorrupt();
 }
 
+// As far as the member knows.
+bool Storage::hasFilesToStart() const {
+  return !applier_.isLost(log_.durableSnapshot()) && !applier_.isLost(server_.log.baseIndex()) &&
+         std::ranges::count(alarms_.all(), Error::Code::FilesLost, &Alarm::code) == 0;
+}
+
+// A log that names a lost snapshot bars a start. But a read error may pass, so such a snapshot is
+// still the best hope if the older files are lost, too.
+bool Storage::isSavedUseless() const {
+  const Index saved = applier_.lastSaved();
+  return applier_.isLost(saved) && saved > server_.log.baseIndex() && hasFilesToStart();
+}
+
 // A start repairs the state from the disk. If that is damaged, too, clients can save the rest.
 void Storage::closeIfCorrupt() {
-  if (!applier_.state().machine().isCorrupt) return;
-  if (applier_.isLost(log_.durableSnapshot()) || applier_.isLost(server_.log.baseIndex())) return;
-  if (std::ranges::count(alarms_.all(), Error::Code::FilesLost, &Alarm::code) != 0) return;
+  if (!applier_.state().machine().isCorrupt || !hasFilesToStart()) return;
   node_.close(
       {Error::Code::CorruptState,
        corruptState().message + " Then start the member again: its data directory is not harmed."});
@@ -143,10 +154,9 @@ void Storage::placeBacklog() {
 }
 
 // An entry that is compacted before it is written would be missing from the history. That is worth
-// it only if the log cannot be written otherwise. A log that names a lost snapshot bars a start.
-// That is worth it only if the replacement has failed for want of the older files' room.
+// it only if the log cannot be written otherwise.
 bool Storage::mayCompact() const {
-  if (applier_.isLost(applier_.lastSaved()) && !space.snapshotLacksRoom()) return false;
+  if (isSavedUseless()) return false;
   if (!retention_.isOn() || applier_.lastSaved() <= server_.durableIndex) return true;
   const std::optional<LogQueue::Unreadable>& lost = log_.unreadable();
   return log_.lacksRoom() || (!log_.problem().empty() && lost && lost->lasts());
@@ -181,6 +191,14 @@ std::uint64_t Storage::firstSegmentFor(Index entry) const {
   return std::min(log_.firstSegment(), run ? run->records.segment : UINT64_MAX);
 }
 
+// A replacement may need the room of the lost snapshot. It may also have its name, so no removal
+// may queue behind a save.
+std::vector<Index> Storage::uselessSnapshots() const {
+  std::vector<Index> useless = retention_.uselessSnapshots();
+  if (isSavedUseless() && !applier_.isSaving()) useless.push_back(applier_.lastSaved());
+  return useless;
+}
+
 // A follower may need the evicted entries from `neededEntry` on, unless that is 0.
 void Storage::removeOldFiles(Index neededEntry) {
   const RestorePoint history = retention_.first();
@@ -191,7 +209,7 @@ void Storage::removeOldFiles(Index neededEntry) {
   std::vector<Index> sent = compactor_.snapshotsBeingSent();
   std::erase_if(sent, [&](Index it) { return it >= log_.durableSnapshot(); });
   oldSnapshots_.keepOnly({.firstSnapshot = history.snapshot,
-                          .uselessSnapshots = retention_.uselessSnapshots(),
+                          .uselessSnapshots = uselessSnapshots(),
                           .beingSent = sent});
 }
 
@@ -200,7 +218,7 @@ void Storage::removeOldFiles(Index neededEntry) {
 bool Storage::finishSaving() {
   applier_.saveIfDue();
   if (applier_.isSnapshotRequested() && !applier_.awaitsLoad()) return false;
-  if (const Index saved = applier_.lastSaved(); !applier_.isLost(saved)) {
+  if (const Index saved = applier_.lastSaved(); !isSavedUseless()) {
     if (mayCompact() && saved > server_.log.baseIndex()) compactToSaved();
     if (log_.problem().empty() && log_.durableSnapshot() < saved) return false;
   }

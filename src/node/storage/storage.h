@@ -68,9 +68,12 @@ class Storage {
   void onRetiredDamaged(std::uint64_t segment);
   ServerSet awaitedFollowers() const;
   void placeBacklog();
+  bool hasFilesToStart() const;
+  bool isSavedUseless() const;
   bool mayCompact() const;
   void compactToSaved();
   std::uint64_t firstSegmentFor(Index entry) const;
+  std::vector<Index> uselessSnapshots() const;
   void removeOldFiles(Index neededEntry);
   bool isRemoving() const { return oldSegments_.isBusy() || oldSnapshots_.isBusy(); }
 
