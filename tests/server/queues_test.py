@@ -9,6 +9,7 @@ import contextlib
 import functools
 import importlib.util
 import os
+import pathlib
 import re
 import shlex
 import shutil
@@ -52,7 +53,10 @@ class QueueTest(ServerTest):
         """Writes its files, with the job that records its runs. Returns its last command."""
         for step in manual.steps(section(heading))[0]:
             if isinstance(step, manual.File):
-                (self.folder / step.name).write_text(self.with_ports("\n".join(step.lines)))
+                file = self.folder / step.name
+                file.write_text(self.with_ports("\n".join(step.lines)))
+                # Python tells a changed module only by its size and its second.
+                pathlib.Path(importlib.util.cache_from_source(file)).unlink(missing_ok=True)
             else:
                 command = self.with_ports(step.text)
         shutil.copytree(ROOT / "tests/server/queues", self.folder, dirs_exist_ok=True)

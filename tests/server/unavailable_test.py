@@ -163,7 +163,8 @@ class HAProxy(Mode, failover.OneAddressTest):
         self.url = f"redis://:secret@127.0.0.1:{port}"
 
 
-@mark(tier=THOROUGH)
+# GLIDE gives up if it cannot connect in 2 s, and each of these tests starts dozens of clients.
+@mark(tier=THOROUGH, serial=True)
 class Cluster(Mode, failover.ClientsTest):
     CLIENTS = {"redis-py": "py", "ioredis": "mjs", "ioredis5": "mjs", "node-redis": "mjs",
                "Valkey GLIDE": "mjs"}
