@@ -3,6 +3,7 @@
 Each runs as `default` and as a named user, with commands, a subscription and a blocking pop.
 """
 
+import fcntl
 import itertools
 import re
 import time
@@ -66,8 +67,12 @@ class Outages:
 
     def test_all_clients_recover(self):
         self.assertEqual(self.home.call(*USER), "OK")
-        self.start_all()
-        self.expect_round("at the start")
+        # GLIDE and Sidekiq end if their first connection times out, as it does while the clients
+        # of all these tests start at once. So the tests take turns.
+        with open(__file__, "rb") as turn:
+            fcntl.flock(turn, fcntl.LOCK_EX)
+            self.start_all()
+            self.expect_round("at the start")
         with self.cut_off(self.home):
             time.sleep(self.outage_seconds)
             if self.has_failover:
@@ -163,8 +168,7 @@ class HAProxy(Mode, failover.OneAddressTest):
         self.url = f"redis://:secret@127.0.0.1:{port}"
 
 
-# GLIDE gives up if it cannot connect in 2 s, and each of these tests starts dozens of clients.
-@mark(tier=THOROUGH, serial=True)
+@mark(tier=THOROUGH)
 class Cluster(Mode, failover.ClientsTest):
     CLIENTS = {"redis-py": "py", "ioredis": "mjs", "ioredis5": "mjs", "node-redis": "mjs",
                "Valkey GLIDE": "mjs"}
