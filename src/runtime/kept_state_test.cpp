@@ -128,7 +128,11 @@ TEST_F(KeptState, TheDataReachesThemEvenIfTheFirstSaveThrows) {
   start(one.options[0], 0);
   places[0].isFull = false;
   one.options[1].join = {one.options[0].address};
-  EXPECT_EQ(shown(start(one.options[1], 1).propose("+")), "old+");
+  Replica<Store>& newcomer = start(one.options[1], 1);
+  // The founder saves only when it is asked. A command that came first might be in that snapshot,
+  // and would then end with ReplyLost.
+  EXPECT_EQ(shown(newcomer.read([](const Store& store) { return store.save(); })), "old");
+  EXPECT_EQ(shown(newcomer.propose("+")), "old+");
 }
 
 TEST_F(KeptState, NewMembersWhoseSaveThrowsServe) {
