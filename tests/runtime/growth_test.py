@@ -82,10 +82,15 @@ class Growth(unittest.TestCase):
         with self.subTest(what):
             self.assertLessEqual(many, limit)
 
-    def grow(self, leader, follower, writer, snapshots=0):
-        """`snapshots` is what `writer` may spend on snapshots too rare to occur within FEW."""
-        before = writer.written()
+    def grow(self, leader, follower, writer, snapshots=0, received=FEW):
+        """`snapshots` is what `writer` may spend on snapshots too rare to occur within FEW.
+
+        The leader does not wait for a learner. So the first peaks are taken once the follower has
+        `received` that much of the commands.
+        """
+        before, stored = writer.written(), follower.written()
         leader.propose(FEW)
+        until(lambda: follower.written() - stored >= received, "the commands at the follower")
         peaks, few = {each: each.peak() for each in (leader, follower)}, writer.written() - before
         leader.propose(MANY - FEW)
         for each, peak in peaks.items():
@@ -118,7 +123,7 @@ class Growth(unittest.TestCase):
         follower.start(
             preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (room << 20, usual[1])))
         until(lambda: follower.written() >= room, "a fetch")
-        self.grow(leader, follower, leader, snapshots=MANY)
+        self.grow(leader, follower, leader, snapshots=MANY, received=0)
         self.assertEqual(leader.ask("voters"), 1)
         resource.prlimit(follower.child.pid, resource.RLIMIT_FSIZE, usual)
         self.catch_up(leader, follower)
