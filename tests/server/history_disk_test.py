@@ -5,6 +5,7 @@ import math
 import os
 import re
 import shutil
+import subprocess
 import time
 
 from server.support.disks import SmallDisks, alarms
@@ -93,9 +94,12 @@ class History(SmallDisks):
         self.expect_to_reach(member, first + 3500)
 
     def test_a_flush_frees_a_disk_that_is_nearly_full(self):
-        member = self.on_disk(256, "--snapshot-after", "2MiB")
+        # Quick writes need more room than their data does afterwards, so the disk shrinks later.
+        member = self.on_disk(1024, "--snapshot-after", "2MiB")
         write(member, 70)
         member.call("RAFT", "SNAPSHOT")
+        until(lambda: shutil.disk_usage(member.data).used < 160 * MIB, "the removal of old files")
+        subprocess.run(["mount", "-o", "remount,size=256m", member.data], check=True)
         until(lambda: alarms(member) == {"diskNearlyFull"}, "the alarm")
         member.call("FLUSHALL")
         until(lambda: not alarms(member), "its end")
