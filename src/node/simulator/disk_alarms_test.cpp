@@ -58,6 +58,25 @@ TEST_F(Disks, ALackOfInodesRaisesAnAlarmBeforeAWriteFails) {
   EXPECT_TRUE(allBecomeWell());
 }
 
+// Together the writes are several times the disk, but each snapshot frees their room.
+TEST_F(Disks, QuickWritesOfLittleDataRaiseNoAlarm) {
+  for (SimulatedMember& member : cluster.members) {
+    member.crash(Crash::Kill);
+    member.settings.snapshotAfterBytes = 10'000;
+    member.folder.setCapacity(500'000);
+    ASSERT_TRUE(member.start());
+  }
+  ASSERT_TRUE(allBecomeWell());
+  timeline.run(5s);
+  SimulatedMember& asked = leader();
+  for (int i = 0; i < 200; ++i) {
+    ASSERT_TRUE(cluster.await(asked.call({.value = std::string(10'000, 'x')}, 5s)));
+    timeline.run(35ms);
+  }
+  timeline.run(1s);
+  for (const auto& each : cluster.members) EXPECT_FALSE(each.hasReported(" full"));
+}
+
 TEST_F(Disks, AWorkerThatHangsRaisesAnAlarmUntilItGoesOn) {
   SimulatedMember& member = follower();
   for (const Worker worker : {Worker::Log, Worker::Transfer, Worker::Machine}) {

@@ -72,7 +72,7 @@ class DiskSpace {
   std::optional<Sizes> measureAndReserve(Index snapshot, std::uint64_t diskBytes) const;
   void onMeasured(const Sizes& sizes);
   void judgeOwnDisk();
-  void setAlarms(std::uint64_t room, std::uint64_t needed, std::uint64_t freeInodes);
+  void setAlarms(std::uint64_t room, std::uint64_t needed, const DiskUsage& usage);
   void judgeCluster();
   void saveEarly();
   std::uint64_t ownRoom() const;
@@ -109,7 +109,8 @@ class DiskSpace {
   Time fullUntil_ = {};  // at least, since the log has met a full disk
   bool renewsAllowance_ = false;
   bool isFull_ = false;
-  bool isNearlyFull_ = false;
+  bool isNearlyFull_ = false;  // if each entry since the last measurement still takes room
+  bool warns_ = false;         // the measured sizes show it, too
   bool hasFewInodes_ = false;
   ServerSet failing_ = {};
   std::map<ServerId, Time> fullPeers_ = {};  // when each peer's report expires
