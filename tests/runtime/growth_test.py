@@ -86,7 +86,7 @@ class Growth(unittest.TestCase):
         """`snapshots` is what `writer` may spend on snapshots too rare to occur within FEW.
 
         The leader does not wait for a learner. So the first peaks are taken once the follower has
-        `received` that much of the commands.
+        written `received` MiB, most of which is commands.
         """
         before, stored = writer.written(), follower.written()
         leader.propose(FEW)

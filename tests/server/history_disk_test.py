@@ -31,6 +31,15 @@ def write(member, mebibytes):
     return int(member.info()["raft_commit_index"])
 
 
+def retired_bytes(member):
+    """The member may remove a segment meanwhile, which then does not count."""
+    total = 0
+    for each in member.data.glob("retired-*"):
+        with contextlib.suppress(FileNotFoundError):
+            total += each.stat().st_size
+    return total
+
+
 class History(SmallDisks):
     def on_disk(self, mebibytes, *flags):
         self.SIZE = f"size={mebibytes}m"
@@ -71,8 +80,7 @@ class History(SmallDisks):
             write(member, 10)
         logged(member, "it needs the disk space")
         self.assertGreater(metrics(member)["raftlab_history_missing_seconds"], 0)
-        self.assertGreater(sum(each.stat().st_size for each in member.data.glob("retired-*")),
-                           50 * MIB)
+        self.assertGreater(retired_bytes(member), 50 * MIB)
         self.assertNotIn(" full", log_of(member))
 
     def test_it_grows_by_the_log_and_not_by_the_snapshots_that_slow_scripts_cause(self):
@@ -98,7 +106,8 @@ class History(SmallDisks):
         member = self.on_disk(1024, "--snapshot-after", "2MiB")
         write(member, 70)
         member.call("RAFT", "SNAPSHOT")
-        until(lambda: shutil.disk_usage(member.data).used < 160 * MIB, "the removal of old files")
+        most = (70 + 64 + 26) * MIB  # the snapshot, the largest headroom, and some log
+        until(lambda: shutil.disk_usage(member.data).used < most, "the removal of old files")
         subprocess.run(["mount", "-o", "remount,size=256m", member.data], check=True)
         until(lambda: alarms(member) == {"diskNearlyFull"}, "the alarm")
         member.call("FLUSHALL")
