@@ -58,7 +58,7 @@ TEST_F(Disks, ALackOfInodesRaisesAnAlarmBeforeAWriteFails) {
   EXPECT_TRUE(allBecomeWell());
 }
 
-// Together the writes are several times the disk, but each snapshot frees their room.
+// The writes between two measurements are a fifth of the disk, but each snapshot frees their room.
 TEST_F(Disks, QuickWritesOfLittleDataRaiseNoAlarm) {
   for (SimulatedMember& member : cluster.members) {
     member.crash(Crash::Kill);

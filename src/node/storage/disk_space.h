@@ -47,7 +47,7 @@ class DiskSpace {
   ServerSet fullMembers() const;
 
   // Whether the disk can afford files that a start would not need.
-  bool hasSpareRoom() const { return !isFull_ && !isNearlyFull_; }
+  bool hasSpareRoom() const { return !isFull_ && !lacksSpareRoom_; }
   bool hasRoomForRetired() const { return roomForRetired() > sizes_.retired; }
   // UINT64_MAX unless the member needs some of the history's room.
   std::uint64_t roomForHistory() const;
@@ -72,7 +72,7 @@ class DiskSpace {
   std::optional<Sizes> measureAndReserve(Index snapshot, std::uint64_t diskBytes) const;
   void onMeasured(const Sizes& sizes);
   void judgeOwnDisk();
-  void setAlarms(std::uint64_t room, std::uint64_t needed, const DiskUsage& usage);
+  void setAlarms(std::uint64_t room, std::uint64_t measured, const DiskUsage& usage);
   void judgeCluster();
   void saveEarly();
   std::uint64_t ownRoom() const;
@@ -83,9 +83,8 @@ class DiskSpace {
   bool hasGrown() const {
     return neededBytes() + sizes_.retired > bytesBeforeShortage_ + negligibleBytes();
   }
-  std::uint64_t neededBytes() const {
-    return (2 * (dataBytes() + unreservedBytes_)) + sizes_.cushion;
-  }
+  std::uint64_t measuredNeed() const { return (2 * dataBytes()) + sizes_.cushion; }
+  std::uint64_t neededBytes() const { return measuredNeed() + (2 * unreservedBytes_); }
 
   Host& host_;
   const Settings& settings_;
@@ -109,8 +108,8 @@ class DiskSpace {
   Time fullUntil_ = {};  // at least, since the log has met a full disk
   bool renewsAllowance_ = false;
   bool isFull_ = false;
-  bool isNearlyFull_ = false;  // if each entry since the last measurement still takes room
-  bool warns_ = false;         // the measured sizes show it, too
+  bool lacksSpareRoom_ = false;  // if each entry since the last measurement still takes room
+  bool isNearlyFull_ = false;    // by the measured sizes alone
   bool hasFewInodes_ = false;
   ServerSet failing_ = {};
   std::map<ServerId, Time> fullPeers_ = {};  // when each peer's report expires
