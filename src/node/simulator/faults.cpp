@@ -121,6 +121,7 @@ Result<> Faults::startFromCopy(SimulatedMember& member) {
   Result<> started = member.start();
   if (started) return started;
   for (const auto& [name, bytes] : member.folder.files()) member.folder.put(name, bytes);
+  std::ignore = member.folder.sync();  // or a power cut would bring removed files back, empty
   return started;
 }
 

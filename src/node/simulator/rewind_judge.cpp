@@ -154,8 +154,10 @@ Index RewindJudge::checkAt(const SimulatedMember& member, const RewindTarget& ta
     fail("misses its target, at entry ", last);
   const Progress& truth = members_[member.number()];
   if (found->committed > truth.known) fail("calls entry ", found->committed, " committed");
-  if (found->logEnd < truth.stored && isWhole) fail("misses the committed entry ", truth.stored);
-  const Index committed = std::max(found->committed, truth.stored);
+  // A log that damage has cut short may lack the records that replaced its uncommitted entries.
+  const bool isCutShort = found->logEnd < truth.stored;
+  if (isCutShort && isWhole) fail("misses the committed entry ", truth.stored);
+  const Index committed = isCutShort ? found->committed : std::max(found->committed, truth.stored);
   ++timeline_.counters[last > committed ? "rewinds with uncommitted entries" : "rewinds"];
   if (last > committed) return found->committed;
   if (digests_.contains(last) && digests_.at(last) != machine->digest())
