@@ -104,6 +104,93 @@ TEST(EvictedEntries, AStartCopiesOneSegmentAndOutlivesEachFailure) {
   }
 }
 
+// Entry 1 is unreadable, and a write has failed. The log has one segment, or five.
+struct BrokenLog : EvictingLog {
+  static constexpr std::uint64_t variants = 32;
+
+  explicit BrokenLog(std::uint64_t variant, std::uint64_t unit = 1000)
+      : EvictingLog((variant % 2 == 0 ? 40 : 4) * unit) {
+    for (int i = 0; i < 14; ++i) {
+      put(model.log.lastIndex() + 1, unit);
+      flushAndCompare();
+    }
+    const RecordRange first = log->index().find(1)->records;
+    folder.flipBit(numberedName(segmentPrefix, first.segment), 8 * (first.begin + 500));
+    put(model.log.lastIndex() + 1, variant % 4 < 2 ? 10 : 3 * unit);
+    variant % 8 < 4 ? folder.failNextSync(variant / 8) : folder.failNextWrite(variant / 8);
+    while (log->append(writes)) {
+    }
+  }
+  std::string lastSegment() const {
+    return numberedName(segmentPrefix, log->lastRecords().back().segment);
+  }
+  Persistent undamagedAfterPowerCut() {
+    folder.cancelFailures();
+    folder.crash();
+    folder.undoFlips();
+    return Log::read(folder, 1, false, segmentBytes).value().state();
+  }
+};
+
+TEST(EvictedEntries, AnUnreadableOneBarsNoWriteAfterAFailedOne) {
+  for (std::uint64_t variant = 0; variant <= BrokenLog::variants; ++variant) {
+    SCOPED_TRACE(variant);
+    const bool isLarge = variant == BrokenLog::variants;
+    BrokenLog disk(variant % BrokenLog::variants, isLarge ? readAheadBytes / 5 : 1000);
+    for (const std::uint64_t bytes : {20, 3000, 3000}) {
+      disk.writes = {};
+      disk.put(29, bytes);
+      ASSERT_TRUE(disk.log->append(disk.writes));
+    }
+    disk.folder.crash();
+    EXPECT_FALSE(disk.read()) << "the damage is hidden";
+    EXPECT_TRUE(disk.undamagedAfterPowerCut() == disk.model);
+  }
+}
+
+// Returns whether the failure has come.
+bool expectToOutlive(BrokenLog& disk) {
+  const bool hasFailed = !disk.log->append(disk.writes);
+  const bool isWritten = !hasFailed || disk.log->append(disk.writes);
+  EXPECT_TRUE(isWritten || disk.folder.isPowerCut());
+  const Persistent found = disk.undamagedAfterPowerCut();
+  EXPECT_TRUE(found == disk.model || (!isWritten && found.log.lastIndex() == Index{28}));
+  return hasFailed;
+}
+
+TEST(EvictedEntries, TheCopyBesideAnUnreadableOneOutlivesEachFailure) {
+  for (const auto fail :
+       {&MemoryFolder::cutPowerAfter, &MemoryFolder::failNextSync, &MemoryFolder::failNextWrite,
+        &MemoryFolder::failNextRead, &MemoryFolder::failNextNameChange}) {
+    std::uint64_t failures = 0;
+    for (std::uint64_t step = 0; step < 30 * BrokenLog::variants; ++step) {
+      SCOPED_TRACE(step);
+      BrokenLog disk(step % BrokenLog::variants);
+      (disk.folder.*fail)(step / BrokenLog::variants);
+      failures += expectToOutlive(disk) ? 1 : 0;
+    }
+    EXPECT_GE(failures, BrokenLog::variants);
+  }
+}
+
+TEST(EvictedEntries, TheCopyIsNotMadeFromAFileThatWasPutInItsPlace) {
+  BrokenLog disk(1);
+  const std::string name = disk.lastSegment();
+  disk.folder.put(name, disk.folder.files().at(name).substr(0, 500));
+  ASSERT_TRUE(disk.log->append(disk.writes));
+  EXPECT_TRUE(disk.undamagedAfterPowerCut() == disk.model);
+}
+
+TEST(EvictedEntries, TheCopyReplacesNoSegmentOfAnotherMember) {
+  BrokenLog disk(1);
+  const std::string foreign = encodeSegmentHeader({2, disk.log->lastRecords().back().segment});
+  disk.folder.put(disk.lastSegment(), foreign);
+  const Result<> written = disk.log->append(disk.writes);
+  ASSERT_FALSE(written);
+  EXPECT_THAT(written.error().message, testing::HasSubstr("belongs to another member"));
+  EXPECT_EQ(disk.folder.files().at(disk.lastSegment()), foreign);
+}
+
 TEST(EvictedEntries, NoFailedReadOfALargeSegmentPassesForItsEnd) {
   EvictingLog disk(8 * readAheadBytes);
   for (int i = 0; i < 4; ++i) {

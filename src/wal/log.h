@@ -73,8 +73,9 @@ class Log {
   Result<> seal();
   // Lets the next append() or seal() write a checkpoint, which replaces all present segments.
   void abandonSegments();
-  // A write with a snapshot brings a checkpoint, which copies the entries after it. If the disk has
-  // no room for that, or one is unreadable, it is appended as usual, and the older segments stay.
+  // A write with a snapshot, or after a failed sync, brings a checkpoint, which copies the entries.
+  // If the disk has no room for that, or one is unreadable, the write is appended as usual, and the
+  // older segments stay.
   bool keepsOldSegments() const;
   // Lets the next append() or seal() try that checkpoint again.
   void retryCheckpoint();

@@ -160,6 +160,8 @@ Result<> MemoryFolder::rename(const std::string& from, const std::string& to) {
   if (!spendOperation()) return failure(from, noPower);
   if (!names_.contains(from)) return failure(from, noSuchFile);
   if (isDue(nameChangesUntilFailure_)) return failedWrite(from, "the renaming has failed");
+  if (to.starts_with(segmentPrefix) && names_.contains(to))
+    names_.at(from)->noteFlipsCopiedFrom(*names_.at(to));
   change({from, to, names_.at(from)});
   return {};
 }
@@ -254,6 +256,12 @@ void MemoryFolder::Inode::flip(std::uint64_t bit) {
   flipIfPresent(cached, bit);
   flipIfPresent(durable, bit);
   if (flippedBits.erase(bit) == 0) flippedBits.insert(bit);
+}
+
+void MemoryFolder::Inode::noteFlipsCopiedFrom(const Inode& original) {
+  for (const std::uint64_t bit : original.flippedBits) {
+    if (cached.starts_with(original.cached.substr(0, (bit / 8) + 1))) flippedBits.insert(bit);
+  }
 }
 
 std::vector<std::string> MemoryFolder::flippedFiles() const {

@@ -96,7 +96,8 @@ class MemoryFolder final : public Folder {
   void erase(const std::string& name);
   // Requires that the file has that bit.
   void flipBit(const std::string& name, std::uint64_t bit);
-  // The names of the files in which flipBit() has left a bit wrong.
+  // The names of the files in which flipBit() has left a bit wrong. A segment that is replaced by a
+  // copy of itself stays among them.
   std::vector<std::string> flippedFiles() const;
   // Flips those bits back. Requires that no write has covered them.
   void undoFlips();
@@ -116,6 +117,7 @@ class MemoryFolder final : public Folder {
     bool isUnreadable = false;
     std::set<std::uint64_t> flippedBits = {};
     void flip(std::uint64_t bit);
+    void noteFlipsCopiedFrom(const Inode& original);
   };
   using Names = std::map<std::string, std::shared_ptr<Inode>>;
   // A creation has no `from`, and a removal no `to`.

@@ -206,6 +206,23 @@ TEST_F(SmallWindow, ALeaderStopsIfNobodyHasTheEntry) {
   }));
 }
 
+TEST_F(SmallWindow, AMajorityWithUnreadableEntriesVotesAfterFailedSyncs) {
+  writeKilobytes(100);
+  for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
+  for (SimulatedMember& member : cluster.members) {
+    ASSERT_TRUE(member.start());
+    if (&member == late) continue;
+    damageLog(member);
+    member.folder.failNextSync();
+  }
+  for (SimulatedMember& member : cluster.members) {
+    if (&member == late) continue;
+    ASSERT_TRUE(eventually([&] { return member.hasReported("Fetching"); }));
+    EXPECT_TRUE(member.hasReported("the sync has failed"));
+    expectRepaired(member);
+  }
+}
+
 TEST_F(SmallWindow, AMemberThatCannotVoteStopsIfEachLeaderNeedsItsVote) {
   late->mayStop = true;
   ASSERT_TRUE(cluster.await(leader().remove(late->lastId(), 5s)));
@@ -215,7 +232,11 @@ TEST_F(SmallWindow, AMemberThatCannotVoteStopsIfEachLeaderNeedsItsVote) {
   ASSERT_TRUE(needed.start());
   needed.mayStop = true;
   damageLog(needed);
-  needed.folder.failNextSync();  // so its next write must copy the log
+  std::string last;
+  for (const auto& [name, bytes] : needed.folder.files()) {
+    if (name.starts_with(wal::segmentPrefix)) last = name;
+  }
+  needed.folder.erase(last);  // so its next write must copy the log
   ASSERT_TRUE(stops(needed));
   EXPECT_EQ(needed.status().problemCode, Error::Code::Damaged);
 }
