@@ -100,6 +100,16 @@ TEST_F(SmallWindow, AnUnreadableEntryRaisesTheAlarmAndBringsASnapshot) {
   EXPECT_TRUE(first.start());
 }
 
+TEST_F(SmallWindow, ALeaderWaitsForNoFollowerThatNeedsAnUnreadableEntry) {
+  late->crash(Crash::Kill);
+  writeKilobytes(100);
+  damageLog(leader());
+  ASSERT_TRUE(late->start());
+  ASSERT_TRUE(eventually([&] { return leader().hasReported("Saved a snapshot"); }));
+  EXPECT_TRUE(timeline.runUntil([&] { return late->hasReported("Fetching"); },
+                                2 * late->settings.electionTimeout));
+}
+
 TEST_F(SmallWindow, ADeletedLogIsReplacedByASnapshot) {
   writeKilobytes(100);
   late->settings.reserveBytes = 4096;  // lets it watch its files

@@ -173,7 +173,11 @@ void Storage::compact(Duration now, Duration entriesTime) {
   compactor_.noteSnapshot(applier_.lastSaved(), applier_.snapshotBytes());
   placeBacklog();
   const Index saved = applier_.lastSaved();
-  if (mayCompact() && compactor_.shouldCompact(saved, awaitedFollowers(), space.hasSpareRoom())) {
+  // No follower gets past an unreadable entry by waiting.
+  const std::optional<LogQueue::Unreadable>& lost = log_.unreadable();
+  const bool isRepair = lost && lost->lasts() && lost->index <= saved;
+  const ServerSet awaited = isRepair ? ServerSet() : awaitedFollowers();
+  if (mayCompact() && compactor_.shouldCompact(saved, awaited, space.hasSpareRoom())) {
     // The same setting also limits the wait for a new voter.
     Duration& patience = server_.settings.beyond.catchUpPatience;
     const Duration usual = patience;
