@@ -327,6 +327,23 @@ TEST_F(Damage, TheLossOfAnySegmentRaisesAnAlarmUntilTheLogIsWrittenAgain) {
   restart(member);
 }
 
+TEST_F(Damage, SegmentsThatALogBeginsDuringALookBarNoRepair) {
+  SimulatedMember& member = follower();
+  member.settings.snapshotAfterBytes = 1'000'000;
+  member.settings.segmentBytes = 500;
+  restart(member);
+  member.syncTime = 20ms;
+  member.folder.flipBit(fileOf(member, "log-"), 0);
+  for (int i = 0; i < 300; ++i) {
+    leader().call({.key = fillerKey, .value = std::string(300, 'x')}, 5s);
+    timeline.run(20ms);
+  }
+  EXPECT_TRUE(member.hasReported("written its files again"));
+  EXPECT_FALSE(member.hasReported("Take a backup"));
+  EXPECT_FALSE(hasLostFiles(member));
+  restart(member);
+}
+
 TEST_F(Damage, AWriteThatIsAcknowledgedAfterTheLossOfAllFilesSurvivesAKill) {
   SimulatedMember& member = follower();
   ASSERT_TRUE(cluster.await(member.snapshot(5s)));

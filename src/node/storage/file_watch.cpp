@@ -26,7 +26,7 @@ struct FoundFiles {
   wal::Result<> nextSnapshot = {};
   std::optional<wal::RetiredScrub::Flaw> retired = {};
   std::optional<OldSnapshotScrub::Flaw> oldSnapshot = {};
-  bool mayRepair = false;  // set if the log is not whole
+  std::optional<std::uint64_t> lastOwnSegment = {};  // sought if the log is not whole
   bool lacksMemberFile = false;
 };
 
@@ -80,20 +80,25 @@ wal::Result<> checkMemberFile(wal::Folder& folder, std::uint64_t identity) {
   return wal::damage(folder.pathOf(wal::memberFileName), 0, "it belongs to another member");
 }
 
-// The member must not overwrite another's files. And a new log replaces only the segments up to
-// `last`, which is 0 in a folder that has moved.
-bool mayRepairLog(wal::Folder& folder, std::uint64_t identity, std::uint64_t last) {
+// The highest number of a segment, or 0. Nothing if a file may be another member's, which this one
+// must not overwrite. In a folder that has moved, that holds for any segment.
+std::optional<std::uint64_t> lastOwnSegment(wal::Folder& folder, std::uint64_t identity,
+                                            bool hasMoved) {
   auto read = readRosterFile(folder);
   if (!read) read = readRosterFile(folder);  // a passing error must not hide whose file it is
-  if (!read && !read.error().isDamage()) return false;  // it may be another user's
+  if (!read && !read.error().isDamage()) return {};  // it may be another user's
   const std::optional<RosterFile> file = read.value_or(std::nullopt);
-  if (file && file->roster.self.identity != identity) return false;
+  if (file && file->roster.self.identity != identity) return {};
   const auto names = folder.list();
-  return names && std::ranges::none_of(*names, [&](const std::string& name) {
-           const auto number = wal::numberInName(wal::segmentPrefix, name);
-           return number && (*number > last ||
-                             wal::identityOfSegment(folder, name).value_or(identity) != identity);
-         });
+  if (!names) return {};
+  std::uint64_t last = 0;
+  for (const std::string& name : *names) {
+    const auto number = wal::numberInName(wal::segmentPrefix, name);
+    if (!number) continue;
+    if (hasMoved || wal::identityOfSegment(folder, name).value_or(identity) != identity) return {};
+    last = std::max(last, *number);
+  }
+  return last;
 }
 
 // A file that cannot be opened may be whole: the process may be out of descriptors.
@@ -142,11 +147,8 @@ void FileWatch::tick(std::uint64_t identity, Index saved) {
     if (saved > snapshot) found->nextSnapshot = scrubSnapshot(disk, saved, look);
     found->log = checkLog(folder_, identity, records);
     if (!found->log) {
-      const std::uint64_t last = folder_.hasMoved() || records.empty() ? 0 : records.back().segment;
-      found->mayRepair = mayRepairLog(disk, identity, last);
-      // A failed write may have left a later segment.
-      const bool isOwn = mayRepairLog(disk, identity, folder_.hasMoved() ? 0 : UINT64_MAX);
-      found->lacksMemberFile = isOwn && lacksFile(disk, wal::memberFileName);
+      found->lastOwnSegment = lastOwnSegment(disk, identity, folder_.hasMoved());
+      found->lacksMemberFile = found->lastOwnSegment && lacksFile(disk, wal::memberFileName);
       return;
     }
     found->memberFile = checkMemberFile(disk, identity);
@@ -164,7 +166,7 @@ void FileWatch::tick(std::uint64_t identity, Index saved) {
       callbacks_.memberFileDamaged();
     if (reportIfDamaged(found->records) && !log_.flaw()) log_.repair(found->records.error());
     if (found->log) log_.retryRepair();
-    if (found->memberFile && found->records) judgeLog(found->log, found->mayRepair);
+    if (found->memberFile && found->records) judgeLog(found->log, found->lastOwnSegment);
     if (const auto& flaw = found->retired) onFlaw(*flaw);
     if (const auto& flaw = found->oldSnapshot) onFlaw(*flaw);
     if (!found->snapshot) callbacks_.snapshotUnreadable(snapshot, found->snapshot.error());
@@ -185,13 +187,15 @@ void FileWatch::onFlaw(const OldSnapshotScrub::Flaw& flaw) {
 }
 
 // The log replaces files during a look, so only the second bad one in a row counts.
-void FileWatch::judgeLog(const wal::Result<>& checked, bool mayRepair) {
+void FileWatch::judgeLog(const wal::Result<>& checked, std::optional<std::uint64_t> lastOwn) {
   if (checked) {
     isSuspect_ = isLogLost_ = false;
     return setAlarm("");
   }
   const wal::Error& error = checked.error();
   if (!error.isDamage() || !std::exchange(isSuspect_, true)) return;
+  // A checkpoint replaces only the segments that the log has begun.
+  const bool mayRepair = lastOwn && *lastOwn <= log_.lastSegmentBegun();
   isLogLost_ = !mayRepair;
   if (mayRepair) {
     log_.rewrite();

@@ -43,7 +43,7 @@ class FileWatch {
 
  private:
   void setAlarm(std::string sentence);
-  void judgeLog(const wal::Result<>& checked, bool mayRepair);
+  void judgeLog(const wal::Result<>& checked, std::optional<std::uint64_t> lastOwn);
   void onFlaw(const wal::RetiredScrub::Flaw& flaw);
   void onFlaw(const OldSnapshotScrub::Flaw& flaw);
   bool reportIfDamaged(const wal::Result<>& scrubbed);

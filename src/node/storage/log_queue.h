@@ -51,6 +51,10 @@ class LogQueue {
   std::uint64_t firstSegment() const {
     return lastRecords_.empty() ? 0 : lastRecords_.front().segment;
   }
+  // A job that is running may have begun one.
+  std::uint64_t lastSegmentBegun() const {
+    return (lastRecords_.empty() ? 0 : lastRecords_.back().segment) + (isBusy_ ? 1 : 0);
+  }
 
   // An evicted entry that could not be read back.
   struct Unreadable {
