@@ -24,10 +24,8 @@ Contacts::Contacts(const Settings& settings, const Roster& roster, const Success
 void Contacts::onMemberAt(const std::string& address, std::uint64_t cluster) {
   if (addresses_.contains(address)) clusters_[address] = cluster;
   // An empty member that has given up the cluster that it first asked may now join this one.
-  if (roster_.cluster != 0) return;
-  for (const auto& [listed, its] : clusters_) {
-    if (its == cluster) ofOtherClusters_.erase(listed);
-  }
+  // The clusters that it has met may be gone, too; the next answers tell.
+  if (roster_.cluster == 0) ofOtherClusters_.clear();
 }
 
 bool Contacts::invites(std::uint64_t cluster) const {
