@@ -18,6 +18,11 @@ class RepairJudge final : public Judge {
   void reported(const SimulatedMember& member, const Event& event) override {
     const auto* alarm = std::get_if<event::AlarmRaised>(&event);
     if (alarm == nullptr) return;
+    // A read that has failed has shown it no damage.
+    const auto isQuoted = [&](const std::string& failure) {
+      return alarm->cause.contains(failure);
+    };
+    if (std::ranges::any_of(member.folder.failedReads(), isQuoted)) return;
     for (const std::string& name : member.folder.flippedFiles()) {
       if (alarm->cause.contains(member.folder.pathOf(name))) named_[&member] = name;
     }
