@@ -73,9 +73,9 @@ class Log {
   Result<> seal();
   // Lets the next append() or seal() write a checkpoint, which replaces all present segments.
   void abandonSegments();
-  // A write with a snapshot, or after a failed sync, brings a checkpoint, which copies the entries.
-  // If the disk has no room for that, or one is unreadable, the write is appended as usual, and the
-  // older segments stay.
+  // A write with a snapshot brings a checkpoint, which copies the entries after it. If the disk has
+  // no room for that, or one is unreadable, it is appended as usual, and the older segments stay.
+  // An unreadable entry has the same effect on the checkpoint that follows a failed append().
   bool keepsOldSegments() const;
   // Lets the next append() or seal() try that checkpoint again.
   void retryCheckpoint();
@@ -83,6 +83,8 @@ class Log {
   std::uint64_t spareBytes() const;
   // The last record of each segment since the latest checkpoint.
   const std::vector<RecordPlace>& lastRecords() const;
+  // A checkpoint replaces the segments up to this number, which counts failed creations, too.
+  std::uint64_t highestSegment() const;
 
   // Evicts the commands of state() up to that entry (raft/evicted.h).
   void evictUpTo(Index last);

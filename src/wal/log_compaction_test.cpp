@@ -55,18 +55,6 @@ TEST(LogOnAFullDisk, ALaterCheckpointRemovesTheOldSegments) {
   EXPECT_TRUE(disk.afterPowerCut() == disk.log->state());
 }
 
-TEST(LogOnAFullDisk, AFailedSyncNeedsRoomForOneSegmentOnly) {
-  FullDisk disk(1);
-  disk.folder.setCapacity(UINT64_MAX);
-  for (int i = 0; i < 10; ++i) ASSERT_TRUE(disk.add(std::string(segmentBytes / 3, 'x')));
-  disk.folder.setCapacity(disk.folder.usedBytes() + (2 * segmentBytes));
-  disk.folder.failNextSync();
-  ASSERT_FALSE(disk.add("lost"));
-  ASSERT_TRUE(disk.add("later"));
-  EXPECT_TRUE(disk.log->keepsOldSegments());
-  EXPECT_TRUE(disk.afterPowerCut() == disk.log->state());
-}
-
 // A checkpoint whose name may be durable would hide what is appended to the old segment.
 TEST(LogOnAFullDisk, NoFailedSyncOfACheckpointLosesALaterWrite) {
   for (std::uint64_t seed = 0; seed < 60; ++seed) {

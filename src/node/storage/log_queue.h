@@ -52,9 +52,7 @@ class LogQueue {
     return lastRecords_.empty() ? 0 : lastRecords_.front().segment;
   }
   // A job that is running may have begun one.
-  std::uint64_t lastSegmentBegun() const {
-    return (lastRecords_.empty() ? 0 : lastRecords_.back().segment) + (isBusy_ ? 1 : 0);
-  }
+  std::uint64_t lastSegmentBegun() const { return highestSegment_ + (isBusy_ ? 1 : 0); }
 
   // An evicted entry that could not be read back.
   struct Unreadable {
@@ -135,6 +133,7 @@ class LogQueue {
   WriteId durable_ = 0;
   Index durableSnapshot_;
   std::vector<wal::RecordPlace> lastRecords_ = log_.lastRecords();
+  std::uint64_t highestSegment_ = log_.highestSegment();
   wal::EntryIndex index_ = log_.index();  // a copy, since a job may be changing the original
   std::optional<wal::Error> flaw_ = {};
   std::uint64_t forgottenBelow_ = 0;
