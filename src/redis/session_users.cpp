@@ -139,16 +139,25 @@ bool RespSession::dependsOnUsers(const CommandSpec& command) const {
   return command.hasTrait(trait::readsUsers);
 }
 
+// Requires dependsOnUsers(), so a login as `default` is one that they refuse.
+bool RespSession::isGrantedBy(const acl::Users& users, const CommandSpec& command) const {
+  const auto login = loginOf(command, parser_.words());
+  return login ? users.findByLogin(login->name, login->password) != nullptr : !checkUser(command);
+}
+
 // Works like makeCatchUpRequest(), with a read index. One serves all commands that have arrived, so
 // a pipeline of guesses costs the cluster no more than one guess.
 std::optional<PendingRequest> RespSession::makeUsersRequest(const CommandSpec& command) {
-  const bool isConfirmed =
-      subscriber.isAtSentinelPort || unansweredBytes() - parser_.length() >= unconfirmedBytes_;
+  const bool isConfirmed = unansweredBytes() - parser_.length() >= unconfirmedBytes_;
   // A cache sends PING to be sure that it has all invalidations.
   const bool isBarrier =
       command.is(CommandKind::Ping) && !transaction && server_.tracker.involves(client.id);
   if ((isConfirmed && server_.data() != nullptr) || !(isBarrier || dependsOnUsers(command)))
     return std::nullopt;
+  // Discovery must not wait for a quorum. A refusal must, since it ends a client library, and a
+  // member that has just started has yet to apply its users.
+  const Dataset* data = subscriber.isAtSentinelPort ? server_.data() : nullptr;
+  if (data != nullptr && isGrantedBy(data->users, command)) return std::nullopt;
   unconfirmedBytes_ = 0;
   catchUp_ = CatchUp::Pending;
   return PendingRequest{.bytes = beginRequest({.limits = server_.limits}), .isReadOnly = true};

@@ -65,6 +65,12 @@ const UserPointer& Users::find(std::string_view name) const {
   return found != users.end() ? *found : noUser;
 }
 
+const UserPointer& Users::findByLogin(std::string_view name, std::string_view password) const {
+  const std::string hash = hashOfPassword(password);  // an unknown name takes that time, too
+  const UserPointer& user = find(name);
+  return user && acceptsHash(user->rules, hash) ? user : noUser;
+}
+
 const UserPointer& Users::findEnabled(UserId id) const {
   const std::span users = all();
   const auto found = std::ranges::lower_bound(users, id, {}, &User::id);

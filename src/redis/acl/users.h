@@ -59,6 +59,8 @@ class Users {
   std::span<const UserPointer> all() const;
   // Returns null if there is none.
   const UserPointer& find(std::string_view name) const;
+  // Returns null unless that user may log in with this password.
+  const UserPointer& findByLogin(std::string_view name, std::string_view password) const;
   // Returns null if the user is deleted or off.
   const UserPointer& findEnabled(UserId id) const;
 

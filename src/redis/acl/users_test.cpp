@@ -89,6 +89,22 @@ TEST_F(NamedUsers, NeedAQuorumExceptAtTheSentinelPort) {
   EXPECT_EQ(out, "+OK\r\n+PONG\r\n");
 }
 
+// The member applies each change only after the command has arrived.
+TEST_F(NamedUsers, TheSentinelPortRefusesNothingByStaleUsers) {
+  RespSession session(server.service, 103, "h:3");
+  session.subscriber.isAtSentinelPort = true;
+  const PendingRequest login = begin(session, "AUTH bob hush");
+  ASSERT_TRUE(session.isWaiting());
+  byAdmin("ACL SETUSER bob on >hush");
+  EXPECT_EQ(end(session, login), ok);
+  const PendingRequest ping = begin(session, "PING");
+  ASSERT_TRUE(session.isWaiting());
+  byAdmin("ACL SETUSER bob +ping");
+  EXPECT_EQ(end(session, ping), "+PONG\r\n");
+  EXPECT_THAT(server.talk(session, "AUTH bob wrong\n"), StartsWith("-WRONGPASS"));
+  EXPECT_THAT(server.talk(session, "INFO\n"), StartsWith("-NOPERM"));
+}
+
 TEST_F(NamedUsers, NothingRunsAsTheFormerUserAfterALoginWithoutAQuorum) {
   begin(admin, "AUTH ann secret\nSET b 1");
   admin.fail(false, "Why.", out);

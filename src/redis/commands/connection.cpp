@@ -86,10 +86,8 @@ std::string_view authenticate(RespSession& session, std::string_view name, std::
   }
   const Dataset* data = server.data();
   if (data == nullptr) return loadingError;
-  const std::string hash = acl::hashOfPassword(guess);  // an unknown name takes that time, too
-  const acl::UserPointer& user = data->users.find(name);
-  const bool isRight = user && acl::acceptsHash(user->rules, hash);
-  return isRight ? acceptLogin(session, user, false) : refuseLogin(session, name);
+  const acl::UserPointer& user = data->users.findByLogin(name, guess);
+  return user ? acceptLogin(session, user, false) : refuseLogin(session, name);
 }
 
 void auth(RespSession& session, Args args, Reply& reply) {
