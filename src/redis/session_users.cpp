@@ -139,7 +139,7 @@ bool RespSession::dependsOnUsers(const CommandSpec& command) const {
   return command.hasTrait(trait::readsUsers);
 }
 
-// Requires dependsOnUsers(), so a login as `default` is one that they refuse.
+// A login as `default` gets here only while that user is off, and so is never granted.
 bool RespSession::isGrantedBy(const acl::Users& users, const CommandSpec& command) const {
   const auto login = loginOf(command, parser_.words());
   return login ? users.findByLogin(login->name, login->password) != nullptr : !checkUser(command);

@@ -90,7 +90,7 @@ TEST_F(NamedUsers, NeedAQuorumExceptAtTheSentinelPort) {
 }
 
 // The member applies each change only after the command has arrived.
-TEST_F(NamedUsers, TheSentinelPortRefusesNothingByStaleUsers) {
+TEST_F(NamedUsers, TheSentinelPortAsksAQuorumBeforeItRefusesOne) {
   RespSession session(server.service, 103, "h:3");
   session.subscriber.isAtSentinelPort = true;
   const PendingRequest login = begin(session, "AUTH bob hush");
@@ -103,6 +103,9 @@ TEST_F(NamedUsers, TheSentinelPortRefusesNothingByStaleUsers) {
   EXPECT_EQ(end(session, ping), "+PONG\r\n");
   EXPECT_THAT(server.talk(session, "AUTH bob wrong\n"), StartsWith("-WRONGPASS"));
   EXPECT_THAT(server.talk(session, "INFO\n"), StartsWith("-NOPERM"));
+  begin(session, "AUTH bob wrong");
+  session.fail(false, "Why.", out);
+  EXPECT_TRUE(session.isClosed() && out.empty());
 }
 
 TEST_F(NamedUsers, NothingRunsAsTheFormerUserAfterALoginWithoutAQuorum) {
