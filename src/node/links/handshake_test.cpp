@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "node/host_test_support.h"
 #include "raft/random.h"
 
 namespace raft::node::handshake_test {
@@ -13,18 +14,11 @@ using State = Handshake::State;
 using Verdict = Admission::Kind;
 
 // One side of a connection, in a cluster of "a:1" and "b:1".
-struct Side final : Host {
+struct Side final : IdleHost {
   Side(const std::string& address, std::string password) : password(std::move(password)) {
     roster =
         initialRoster({.address = address, .cluster = {"a:1", "b:1"}}, hashOf(address)).value();
   }
-  Time now() override { return {}; }
-  Duration wallTime() override { return {}; }
-  void dial(LinkId, const std::string&) override {}
-  void send(LinkId, std::string) override {}
-  void close(LinkId) override {}
-  void run(Worker, std::function<void()>, std::function<void()>) override {}
-  void report(const Event&) override {}
   bool hasPassword() const override { return !password.empty(); }
   bool checksCertificates() const override { return hasTls; }
   std::string sign(std::string_view text) override {

@@ -3,21 +3,11 @@
 
 #include <gmock/gmock.h>
 
+#include "node/host_test_support.h"
 #include "wal/memory_folder_test_support.h"
 
 namespace raft::node::contacts_test {
 namespace {
-
-class IdleHost final : public Host {
- public:
-  Time now() override { return {}; }
-  Duration wallTime() override { return {}; }
-  void dial(LinkId, const std::string&) override {}
-  void send(LinkId, std::string) override {}
-  void close(LinkId) override {}
-  void run(Worker, std::function<void()>, std::function<void()>) override {}
-  void report(const Event&) override {}
-};
 
 // Its founder has lost power twice before the cluster was durable.
 TEST(Contacts, ANewcomerThatGivesUpItsClusterForgetsTheOthersToo) {

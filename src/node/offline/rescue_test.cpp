@@ -6,6 +6,7 @@
 
 #include <gmock/gmock.h>
 
+#include "node/host_test_support.h"
 #include "node/node.h"
 #include "node/offline/inspection.h"
 #include "node/state/resume.h"
@@ -27,16 +28,6 @@ struct Text {
   void load(std::string_view bytes) { all = bytes; }
 };
 using TextMachine = machine::MachineOf<Text>;
-
-struct IdleHost final : Host {
-  Time now() override { return {}; }
-  Duration wallTime() override { return {}; }
-  void dial(LinkId, const std::string&) override {}
-  void send(LinkId, std::string) override {}
-  void close(LinkId) override {}
-  void run(Worker, std::function<void()>, std::function<void()>) override {}
-  void report(const Event&) override {}
-};
 
 Settings oldSettings() { return {.address = "b:1", .cluster = {"a:1", "b:1", "c:1"}}; }
 Roster oldRoster() { return initialRoster(oldSettings(), 77).value(); }
