@@ -61,6 +61,21 @@ TEST_F(LargeStore, AJoinerGetsACopyWhichThenVanishesEvenWithoutCommands) {
   EXPECT_TRUE(eventually([&] { return std::ranges::none_of(cluster.members, hasCopy); }));
 }
 
+// The leader has synced its store again before the request for a header reaches it.
+TEST_F(LargeStore, ADistantJoinerGetsACopyWhileWritesGoOn) {
+  cluster.network.oneWayDelay = 30ms;
+  startAll();
+  SimulatedMember& first = leader();
+  ASSERT_TRUE(cluster.await(first.snapshot(5s)));
+  SimulatedMember& added = giveStore(joiner());
+  for (int step = 0; step < 500 && added.store.loads == 0; ++step) {
+    ASSERT_TRUE(step != 50 || added.start());
+    first.call({.value = std::string(2000, 'x')}, 30s);
+    timeline.run(20ms);
+  }
+  EXPECT_EQ(added.store.loads, 1U);
+}
+
 TEST_F(LargeStore, TheOnlyFollowerWaitsForASlowCopyWithoutAnElectionOrAnAlarm) {
   startAll();
   SimulatedMember& first = leader();

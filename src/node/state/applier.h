@@ -79,8 +79,9 @@ class Applier {
   bool hasLostSnapshot() const { return !lost_.empty(); }
   // The store's files may be gone, too, which no sync() would tell. So it saves whole snapshots.
   void onFilesDeleted();
-  // A follower has asked for that snapshot, which is a bare header.
-  void requestWhole(Index index) { isWholeWanted_ |= index == newestSnapshot_ && !isNewestWhole_; }
+  // A follower has asked for a bare header. It need not be the newest one: a busy member may
+  // always have synced again before a request arrives.
+  void requestWhole() { isWholeWanted_ |= !isNewestWhole_; }
   // A follower is fetching a snapshot.
   void onBlockRequest();
   // Whether only another entry is missing for a bare header to replace a whole snapshot.

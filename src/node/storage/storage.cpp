@@ -67,7 +67,7 @@ SnapshotTransfers::Callbacks Storage::transferCallbacks() {
   };
   const auto bareHeader = [this](Index index) {
     forgetTransfersOf(index);
-    applier_.requestWhole(index);
+    applier_.requestWhole();
   };
   return {std::bind_front(&Storage::onFetched, this), unreadable, bareHeader,
           [this] { space.onSnapshotLacksRoom(); }};
