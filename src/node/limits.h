@@ -143,6 +143,10 @@ constexpr Duration patienceWithFullDisk = std::chrono::minutes(1);
 constexpr Duration historyScanInterval = std::chrono::seconds(30);  // without a new snapshot
 constexpr std::uint64_t gapChecksPerScan = 4;                       // each reads about one segment
 
+// A backup does not tell the election timeout of its cluster. So a restored member waits for old
+// members with this one, or with its own if that is longer.
+constexpr Duration assumedOldTimeout = std::chrono::seconds(1);
+
 // A commit is stored with the next write, or at the latest so long after the last one.
 constexpr Duration maxCommitDelay = std::chrono::milliseconds(500);
 

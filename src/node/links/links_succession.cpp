@@ -32,10 +32,13 @@ Links::Link& Links::openCourier(const std::string& address) {
   return courier;
 }
 
-// The look is the first round of probes. After a restore, it also waits for a first caller.
+// The look is the first round of probes. After a restore, it also waits for a first caller,
+// which may first have to give up a dial that nobody answers.
 void Links::continueLook() {
   if (!succession_.awaitsAnswers() || probeAt_ == Time()) return;
-  const Time calledBy = startedAt_ + (timeoutsBetweenProbes + 1) * settings_.electionTimeout;
+  const Duration oldTimeout = std::max(settings_.electionTimeout, assumedOldTimeout);
+  const Time calledBy =
+      startedAt_ + (std::max(timeoutsBetweenProbes, timeoutsUntilDisconnect) + 1) * oldTimeout;
   if ((succession_.awaitsCallers() && host_.now() < calledBy) ||
       std::ranges::any_of(links_, [](const auto& each) { return each.second.isProbe(); })) {
     probeAt_ = host_.now() + settings_.electionTimeout;

@@ -170,8 +170,8 @@ void Operator::recoverCopy(bool stopsOriginal) {
   if (isLate) cluster_.isolate(rehearsal.member, 6s);
   timeline_.oneIn(2) ? launch(rehearsal) : start(rehearsal);
   if (isLate) wait(8s);
-  wait(5s);
-  if (timeline_.oneIn(2)) {  // the copy must remember what it has found
+  wait(restores ? 12s : 5s);  // until it has looked for production
+  if (timeline_.oneIn(2)) {   // the copy must remember what it has found
     for (Volume* volume : volumesOf(Side::Production)) stop(*volume);
     launch(rehearsal);
     wait(timeline_.upTo(4s));

@@ -2,6 +2,7 @@
 #include "node/members/succession.h"
 #include "node/offline/retiring_recovery.h"
 #include "node/simulator/members_fixture.h"
+#include "node/state/snapshot_stream.h"
 
 namespace raft::node::simulator::retirement_test {
 namespace {
@@ -26,6 +27,17 @@ class Retirement : public Members {
     const auto rescue = retires ? recoverAndRetire : recoverAlone;
     EXPECT_TRUE(survivor && rescue(member.folder, std::move(*survivor), timeline.random.next()));
     return contents.commands;
+  }
+  void restoreEmptyBackup(SimulatedMember& member, std::uint64_t retires) {
+    for (const auto& [name, bytes] : member.folder.files()) member.folder.erase(name);
+    Contents contents;
+    machine::MachineOf<Store> machine([&] { return Store(1, contents, [](const Applied&) {}); });
+    wal::MemoryFolder backups;
+    ASSERT_TRUE(saveSnapshot(backups, 1, 512, [&](SnapshotSink& sink) { machine.save(sink); }));
+    const auto backup = wal::openSnapshot(backups, 1).value();
+    Restore order{*backup, "backup", member.settings.address, timeline.random.next()};
+    order.retires = retires;
+    ASSERT_TRUE(restoreAlone(member.folder, [&]() -> machine::Machine& { return machine; }, order));
   }
   SimulatedMember& newMember() {
     SimulatedMember& member = joiner();
@@ -153,6 +165,18 @@ TEST_F(Retirement, ADrillRetiresNobodyAndServesOnlyWithoutTheListOfProduction) {
   recover(a, true);  // as the alarm says
   ASSERT_TRUE(a.start() && serves(a) && b.start());
   expectRetired(b);
+}
+
+TEST_F(Retirement, ARestoredDrillWaitsForCallersWithALongerTimeoutWhoseDialsHang) {
+  cluster.network.staleNames = {a.settings.address};
+  b.settings.electionTimeout = c.settings.electionTimeout = 1s;
+  ASSERT_TRUE(b.start() && c.start() && serves(b));
+  restoreEmptyBackup(a, b.status().cluster);
+  cluster.network.staleNames = {};
+  a.settings.cluster = {};
+  ASSERT_TRUE(a.start());
+  timeline.run(20s);
+  EXPECT_TRUE(serves(b) && serves(c) && a.hasReported("counts as a copy"));
 }
 
 TEST_F(Retirement, AMinorityThatStillRunsRetires) {
