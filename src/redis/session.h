@@ -272,7 +272,7 @@ class RespSession {
   void reviewSubscriptions();
   bool changesUser(const CommandSpec& command) const;
   bool dependsOnUsers(const CommandSpec& command) const;
-  bool isGrantedBy(const acl::Users& users, const CommandSpec& command) const;
+  bool trustsOwnUsers(const CommandSpec& command) const;
   std::optional<PendingRequest> makeUsersRequest(const CommandSpec& command);
   std::optional<Rejection> checkUser(const CommandSpec& command) const;
   std::optional<PendingRequest> makeLogoutRequest(const CommandSpec& command);

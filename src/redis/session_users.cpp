@@ -139,10 +139,14 @@ bool RespSession::dependsOnUsers(const CommandSpec& command) const {
   return command.hasTrait(trait::readsUsers);
 }
 
-// A login as `default` gets here only while that user is off, and so is never granted.
-bool RespSession::isGrantedBy(const acl::Users& users, const CommandSpec& command) const {
+// Discovery must not wait for a quorum. A refused login must, since it ends a client library, and a
+// member that has just started has yet to apply its users. A login as `default` gets here only
+// while that user is off.
+bool RespSession::trustsOwnUsers(const CommandSpec& command) const {
+  const Dataset* data = subscriber.isAtSentinelPort ? server_.data() : nullptr;
+  if (data == nullptr) return false;
   const auto login = loginOf(command, parser_.words());
-  return login ? users.findByLogin(login->name, login->password) != nullptr : !checkUser(command);
+  return !login || data->users.findByLogin(login->name, login->password);
 }
 
 // Works like makeCatchUpRequest(), with a read index. One serves all commands that have arrived, so
@@ -154,10 +158,7 @@ std::optional<PendingRequest> RespSession::makeUsersRequest(const CommandSpec& c
       command.is(CommandKind::Ping) && !transaction && server_.tracker.involves(client.id);
   if ((isConfirmed && server_.data() != nullptr) || !(isBarrier || dependsOnUsers(command)))
     return std::nullopt;
-  // Discovery must not wait for a quorum. A refusal must, since it ends a client library, and a
-  // member that has just started has yet to apply its users.
-  const Dataset* data = subscriber.isAtSentinelPort ? server_.data() : nullptr;
-  if (data != nullptr && isGrantedBy(data->users, command)) return std::nullopt;
+  if (trustsOwnUsers(command)) return std::nullopt;
   unconfirmedBytes_ = 0;
   catchUp_ = CatchUp::Pending;
   return PendingRequest{.bytes = beginRequest({.limits = server_.limits}), .isReadOnly = true};

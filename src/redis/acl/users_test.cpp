@@ -89,20 +89,18 @@ TEST_F(NamedUsers, NeedAQuorumExceptAtTheSentinelPort) {
   EXPECT_EQ(out, "+OK\r\n+PONG\r\n");
 }
 
-// The member applies each change only after the command has arrived.
-TEST_F(NamedUsers, TheSentinelPortAsksAQuorumBeforeItRefusesOne) {
+// The member applies the new user only after the login has arrived.
+TEST_F(NamedUsers, TheSentinelPortAsksAQuorumOnlyBeforeItRefusesALogin) {
   RespSession session(server.service, 103, "h:3");
   session.subscriber.isAtSentinelPort = true;
   const PendingRequest login = begin(session, "AUTH bob hush");
   ASSERT_TRUE(session.isWaiting());
   byAdmin("ACL SETUSER bob on >hush");
   EXPECT_EQ(end(session, login), ok);
-  const PendingRequest ping = begin(session, "PING");
-  ASSERT_TRUE(session.isWaiting());
-  byAdmin("ACL SETUSER bob +ping");
-  EXPECT_EQ(end(session, ping), "+PONG\r\n");
+  begin(session, "INFO");
+  ASSERT_FALSE(session.isWaiting());
+  EXPECT_THAT(std::exchange(out, {}), StartsWith("-NOPERM"));
   EXPECT_THAT(server.talk(session, "AUTH bob wrong\n"), StartsWith("-WRONGPASS"));
-  EXPECT_THAT(server.talk(session, "INFO\n"), StartsWith("-NOPERM"));
   begin(session, "AUTH bob wrong");
   session.fail(false, "Why.", out);
   EXPECT_TRUE(session.isClosed() && out.empty());
