@@ -105,6 +105,19 @@ void OperatorJudge::checkReusedTerm(const Process& process, const Leadership& le
                        leadership.leader->volume.member.name(), ", but does not store it"));
 }
 
+// A member acknowledges an entry from before its leader's term. If it stores a rival's entry there,
+// the states do differ, and the digests may show that before checkReusedTerm() ends the run.
+void OperatorJudge::checkEarlierTerms(const Process& process, const Leadership& leadership,
+                                      Index matchIndex) {
+  const StoredLog& stored = process.volume.lineage.entries;
+  if (sharedLength(stored, leadership.entries) > matchIndex.value) return;
+  if (!ledger_.isForked(process.key()) || !hasRivalsEntry(process, leadership)) return;
+  exempt(reusedTerm);
+  for (const Process& each : processes_) {
+    if (each.isUp() && each.key() == process.key()) each.volume.member.mayDiffer = true;
+  }
+}
+
 // `sender` is the leader whose snapshot replaces the entries, or null. Members compare only terms.
 void OperatorJudge::checkLastCopy(const Process& process, std::size_t firstDeleted,
                                   const Leadership* sender) {

@@ -119,6 +119,7 @@ class OperatorJudge {
   void checkSecondCluster(const Process& leader, const History* first, bool needsVotes);
   std::vector<const Process*> witnessesOf(const History& history) const;
   void checkReusedTerm(const Process& process, const Leadership& leadership, Index matchIndex);
+  void checkEarlierTerms(const Process& process, const Leadership& leadership, Index matchIndex);
   void checkLastCopy(const Process& process, std::size_t firstDeleted, const Leadership* sender);
   bool hasRivalsEntry(const Process& process, const Leadership& leadership) const;
   bool hasBroughtRivalsTerm(const Process& process, const Leadership& leadership) const;
