@@ -206,6 +206,10 @@ Reason StatusReporter::whyNoLeader() const {
   const auto mixed = std::ranges::find(alarms_.all(), Error::Code::MixedHistories, &Alarm::code);
   if (mixed != alarms_.all().end())
     return {Error::Code::NoLeader, "This member has no leader. " + mixed->message};
+  if (links_.isLookingForOldCluster()) {
+    return {Error::Code::NoLeader,
+            "This member looks for its old cluster before its first election. Wait a few seconds."};
+  }
   const std::optional<NoQuorum> count = noQuorum(links_.answering());
   if (!count) return {Error::Code::NoLeader, "No leader is known yet."};
   return {Error::Code::NoLeader,

@@ -175,6 +175,8 @@ TEST_F(Retirement, ARestoredDrillWaitsForCallersWithALongerTimeoutWhoseDialsHang
   cluster.network.staleNames = {};
   a.settings.cluster = {};
   ASSERT_TRUE(a.start());
+  timeline.run(1s);
+  EXPECT_THAT(a.status().problem, testing::HasSubstr("looks for its old cluster"));
   timeline.run(20s);
   EXPECT_TRUE(serves(b) && serves(c) && a.hasReported("counts as a copy"));
 }

@@ -62,7 +62,9 @@ int restoreInto(const RestoreFlags& flags, std::uint64_t retired) {
       "Restored: member 1 is the only member of the new cluster {}.\n{}"
       "Start it with its usual settings. Then start each other member with an empty directory.\n",
       clusterIdText(restored->cluster),
-      retired == 0 ? "" : "It retires cluster " + clusterIdText(retired) + ".\n"));
+      retired == 0 ? ""
+                   : "It retires cluster " + clusterIdText(retired) +
+                         ". Its first start looks for that one, for about 11 s.\n"));
   return exitSuccess;
 }
 
