@@ -22,6 +22,17 @@ class LargeStore : public Members {
     member.store = {.commits = {{.ballastBytes = ballastBytes, .firstState = data}}, .syncs = true};
     return member;
   }
+  void expectJoinerToLoadWhileWritesGoOn() {
+    SimulatedMember& first = leader();
+    ASSERT_TRUE(cluster.await(first.snapshot(5s)));
+    SimulatedMember& added = giveStore(joiner());
+    for (int step = 0; step < 500 && added.store.loads == 0; ++step) {
+      ASSERT_TRUE(step != 50 || added.start());
+      first.call({.value = std::string(2000, 'x')}, 30s);
+      timeline.run(20ms);
+    }
+    EXPECT_EQ(added.store.loads, 1U);
+  }
   static bool hasCopy(const SimulatedMember& member) {
     return std::ranges::any_of(member.folder.files(), [](const auto& file) {
       return file.first.contains("snapshot") && file.second.size() > ballastBytes;
@@ -65,15 +76,14 @@ TEST_F(LargeStore, AJoinerGetsACopyWhichThenVanishesEvenWithoutCommands) {
 TEST_F(LargeStore, ADistantJoinerGetsACopyWhileWritesGoOn) {
   cluster.network.oneWayDelay = 30ms;
   startAll();
-  SimulatedMember& first = leader();
-  ASSERT_TRUE(cluster.await(first.snapshot(5s)));
-  SimulatedMember& added = giveStore(joiner());
-  for (int step = 0; step < 500 && added.store.loads == 0; ++step) {
-    ASSERT_TRUE(step != 50 || added.start());
-    first.call({.value = std::string(2000, 'x')}, 30s);
-    timeline.run(20ms);
-  }
-  EXPECT_EQ(added.store.loads, 1U);
+  expectJoinerToLoadWhileWritesGoOn();
+}
+
+// One sync follows another, so each request arrives during one.
+TEST_F(LargeStore, AJoinerGetsACopyFromALeaderThatIsAlwaysSyncing) {
+  startAll();
+  leader().jobTime = 20ms;
+  expectJoinerToLoadWhileWritesGoOn();
 }
 
 TEST_F(LargeStore, TheOnlyFollowerWaitsForASlowCopyWithoutAnElectionOrAnAlarm) {
