@@ -32,7 +32,7 @@ struct MemberRecord {
 struct CommandBatch {
   ServerId origin = 0;
   std::uint64_t incarnation = 0;  // rises with each start of that member; each is a session
-  std::uint64_t sequence = 0;     // from 1 in each session
+  std::uint64_t sequence = 0;     // rises within a session, and is never 0
   std::uint64_t after = 0;        // the batch that must be applied first; 0: none
   std::vector<std::string_view> commands = {};
 };

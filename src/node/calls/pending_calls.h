@@ -20,8 +20,11 @@ class PendingProposals {
  public:
   using Submit = std::function<void(const machine::Payload&)>;
 
-  PendingProposals(std::uint32_t commandsPerEntry, const Budgets& budgets)
-      : commandsPerEntry_(commandsPerEntry), budgets_(budgets) {}
+  // Batches are numbered from after `skipped`. Copies of a directory that start in the same
+  // millisecond have one session, so only a random number keeps their batches apart.
+  PendingProposals(std::uint32_t commandsPerEntry, const Budgets& budgets,
+                   std::uint64_t skipped = 0)
+      : commandsPerEntry_(commandsPerEntry), budgets_(budgets), lastSequence_(skipped) {}
 
   void add(std::string command, Time deadline, Callback<std::string> done);
   // The memory of all pending commands, which maxWaitingBytes bounds.
@@ -33,6 +36,7 @@ class PendingProposals {
   void send(ServerId origin, std::uint64_t incarnation, bool resend, const Submit& submit);
   // Whether send() has anything new to do.
   bool canSend() const;
+  std::uint64_t lastSequence() const { return lastSequence_; }
   void onApplied(std::uint64_t sequence, std::vector<std::string>& replies);
   // A snapshot has replaced the entries of the batches up to this one.
   void onReplacedBySnapshot(std::uint64_t sequence);
@@ -62,7 +66,7 @@ class PendingProposals {
   const Budgets& budgets_;
   std::deque<PendingProposal> waiting_ = {};  // never sent
   std::deque<SentBatch> batches_ = {};        // sent, in order
-  std::uint64_t lastSequence_ = 0;
+  std::uint64_t lastSequence_;
   std::uint64_t bytes_ = 0;
   std::uint64_t bytesInFlight_ = 0;
   Time nextDeadline_ = Time::max();  // may be too early, never too late

@@ -14,7 +14,7 @@ namespace raft::node {
 class WaitingCalls {
  public:
   WaitingCalls(Host& host, const Settings& settings, Random& random, LocalReads local)
-      : proposals(settings.commandsPerEntry, host.budgets()),
+      : proposals(settings.commandsPerEntry, host.budgets(), random.below(maxSkippedBatches)),
         localReads(std::move(local)),
         times(settings, random),
         host_(host),

@@ -64,8 +64,14 @@ void RunningNode::onSnapshotLoaded() {
   detector_.onSnapshotLoaded();
   clock_.onSet();
   const machine::ReplicatedState::BatchId own = applier_.state().lastBatchOf(server_.id);
+  if (isOfLaterStart(own)) return beginSessionAfter(own.incarnation);
   if (own.incarnation == roster_.starts) calls_.proposals.onReplacedBySnapshot(own.sequence);
-  if (own.incarnation > roster_.starts) beginSessionAfter(own.incarnation);
+}
+
+// Whether that batch of this member comes after all that this process has sent.
+bool RunningNode::isOfLaterStart(const machine::ReplicatedState::BatchId& batch) const {
+  return std::pair(batch.incarnation, batch.sequence) >
+         std::pair(roster_.starts, calls_.proposals.lastSequence());
 }
 
 // The clock normally gives each start a later session. If it has gone back, and the directory is a

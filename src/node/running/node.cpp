@@ -182,8 +182,8 @@ void RunningNode::onApplied(Index index, const machine::ReplicatedState::Applied
     detector_.onCommandsApplied(replies);
     const auto [origin, incarnation, sequence] = applied.batch;
     if (origin != server_.id) return;
+    if (isOfLaterStart(applied.batch)) return beginSessionAfter(incarnation);
     if (incarnation == roster_.starts) calls_.proposals.onApplied(sequence, replies);
-    if (incarnation > roster_.starts) beginSessionAfter(incarnation);
   } else if (applied.effect == Effect::Members) {
     onTableChanged();
   } else if (applied.effect == Effect::Unreadable) {

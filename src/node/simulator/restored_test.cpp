@@ -123,6 +123,33 @@ TEST_F(Members, ACopyFromBeforeAStartWithALaterClockTakesWrites) {
   EXPECT_TRUE(reply && *reply);
 }
 
+class SameClock : public Members, public testing::WithParamInterface<int> {};
+
+// The parameter shifts the random numbers, so that either start may have the higher ones.
+TEST_P(SameClock, ACopyTakesNoReplyOfItsOriginalForItsOwn) {
+  for (int i = 0; i < GetParam(); ++i) timeline.random.next();
+  SimulatedMember& original = follower();
+  SimulatedMember& copy = cluster.copyOf(original);
+  const Time restartedAt = timeline.now();
+  restart(original);
+  ASSERT_TRUE(write(original, "first"));
+  timeline.run(1s);
+  SimulatedMember& other = leader();
+  for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
+  for (SimulatedMember& member : cluster.members) member.isChecked = false;
+  copy.wallOffset = restartedAt - timeline.now();
+  ASSERT_TRUE(other.start() && copy.start());
+  const auto call = [&](const ClientRequest& request) {
+    const auto reply = std::make_shared<std::optional<Result<std::string>>>();
+    copy.callUnchecked(request, 5s, [reply](const Result<std::string>& it) { *reply = it; });
+    return cluster.await(reply);
+  };
+  ASSERT_TRUE(call({.value = "second"}) || call({.value = "second"}));
+  EXPECT_EQ(call({.kind = ClientRequest::Kind::Read}).value_or(""), "second");
+}
+
+INSTANTIATE_TEST_SUITE_P(Draws, SameClock, testing::Range(0, 6));
+
 TEST_F(Members, ASessionThatOnlyTheSnapshotKnowsBlocksNoWrite) {
   SimulatedMember& member = follower();
   const std::string earlier = member.folder.files().at("member");
