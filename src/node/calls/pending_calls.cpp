@@ -79,11 +79,10 @@ void PendingProposals::onReplacedBySnapshot(std::uint64_t sequence) {
 }
 
 void PendingProposals::onNewSession() {
-  failSentUpTo(
-      lastSequence_,
-      {Error::Code::Timeout,
-       "The command may have been applied. The cluster knows a start of this "
-       "member from another copy of its directory, so the member has begun a new session."});
+  failSentUpTo(lastSequence_,
+               {Error::Code::Timeout,
+                "The command may have been applied. The cluster knows a start of this "
+                "member with a later clock, so the member has begun a new session."});
 }
 
 void PendingProposals::failSentUpTo(std::uint64_t sequence, const Reason& why) {

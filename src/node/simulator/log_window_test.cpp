@@ -1,6 +1,8 @@
 // Members that keep only a few commands in memory, on the simulator.
+#include "node/host_test_support.h"
 #include "node/offline/inspection.h"
 #include "node/simulator/fixture.h"
+#include "node/storage/log_queue.h"
 #include "raft/wire.h"
 
 namespace raft::node::simulator::log_window_test {
@@ -286,6 +288,20 @@ TEST_F(SmallWindow, AStopLeavesOnlyFilesThatAStartNeeds) {
     EXPECT_FALSE(file.name.starts_with(wal::retiredPrefix));
     EXPECT_TRUE(file.isNeeded || file.kind != wal::SurveyedFile::Kind::Snapshot) << file.name;
   }
+}
+
+TEST(Eviction, APassingErrorAtALaterEntryHidesNoDamage) {
+  IdleHost host;
+  wal::MemoryFolder folder;
+  wal::Log log = wal::Log::read(folder, 1, true, 1024).value();
+  const Log entries{Entry{.term = 1}, Entry{.term = 1}};
+  const Write write{.id = 1, .currentTerm = 1, .from = 1, .entries = entries.from(1)};
+  ASSERT_TRUE(log.append({&write, 1}));
+  LogQueue queue(host, folder, std::move(log), 1s, {});
+  queue.onUnreadable(1, wal::damage("log-1", 64, "it is broken").error());
+  queue.onUnreadable(2, wal::Error("The read has failed."));
+  queue.onReadable(2);
+  EXPECT_THAT(queue.flaw().value_or(wal::Error("")).message, testing::HasSubstr("it is broken"));
 }
 
 TEST(Eviction, SparesASetTimeEntry) {

@@ -14,11 +14,7 @@ void Storage::watchUnreadable() {
   const std::optional<LogQueue::Unreadable> lost = log_.unreadable();
   if (!lost) return;
   compactor_.dropIfEvictedUpTo(lost->index);
-  if (lost->index <= log_.durableSnapshot()) {
-    const wal::EntryRun* run = log_.index().find(lost->index);
-    if (run != nullptr && run->records.segment >= log_.firstSegment()) log_.repair(lost->error);
-    return log_.onReadable(lost->index);
-  }
+  if (lost->index <= log_.durableSnapshot()) return log_.giveUpUnreadable();
   if (lacksEntry())
     server_.isLeader() ? callbacks_.handOver(lost->index) : askForSnapshot(lost->index);
   if (!applier_.isMachineAvailable() || !applier_.saveProblem().empty()) return;
