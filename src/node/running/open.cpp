@@ -132,9 +132,11 @@ wal::Result<> syncKeptFiles(wal::Folder& folder, Index snapshot) {
   for (const FileRules& rules : fileTable()) {
     if (rules.sync != FileRules::Sync::AtStart) continue;
     for (const std::string& name : directory->namesOf(rules.kind)) {
+      const std::optional<std::uint64_t> index = wal::numberInName(wal::snapshotPrefix, name);
+      if (index > snapshot.value) continue;  // the start removes it
       const auto file = folder.openToRead(name);
       wal::Result<> synced = file ? (*file)->sync() : std::unexpected(file.error());
-      if (!synced && wal::numberInName(wal::snapshotPrefix, name) == snapshot.value) return synced;
+      if (!synced && index == snapshot.value) return synced;
     }
   }
   return {};
