@@ -10,10 +10,6 @@ namespace raft::node::simulator {
 
 namespace {
 
-bool quotesAnyOf(const std::string& message, const std::set<std::string>& causes) {
-  return std::ranges::any_of(causes, [&](const auto& cause) { return message.contains(cause); });
-}
-
 // A start needs no hint, no history and no copy of a store, and only tries to sync them.
 bool isAboutSpareFile(const SimulatedMember& member, const std::string& failure) {
   using enum FileKind;
@@ -24,6 +20,10 @@ bool isAboutSpareFile(const SimulatedMember& member, const std::string& failure)
 }
 
 }  // namespace
+
+bool quotesAnyOf(const std::string& message, const std::set<std::string>& causes) {
+  return std::ranges::any_of(causes, [&](const auto& cause) { return message.contains(cause); });
+}
 
 bool looksDamaged(const SimulatedMember& member) {
   wal::MemoryFolder copy;

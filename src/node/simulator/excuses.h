@@ -9,6 +9,9 @@
 
 namespace raft::node::simulator {
 
+// Whether the message contains one of these.
+bool quotesAnyOf(const std::string& message, const std::set<std::string>& causes);
+
 // Whether inspect() says that a start would refuse its folder. It inspects a copy, which meets none
 // of the planned faults.
 bool looksDamaged(const SimulatedMember& member);

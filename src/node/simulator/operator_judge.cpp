@@ -42,6 +42,9 @@ void OperatorJudge::started(Volume& volume) {
   member.onStep = [this, &process](const Effects& effects, const Server& server) {
     if (!isOver_) stepped(process, effects, server);
   };
+  member.onEvent = [this, &process](const Event& event) {
+    if (std::holds_alternative<event::StateDiverged>(event)) checkDivergence(process);
+  };
   member.onDown = [this, &process] {
     if (!process.isUp()) return;  // a later start has failed
     noteAdmission(process);
@@ -219,7 +222,7 @@ void OperatorJudge::checkAcknowledgement(Process& process, Leadership& leadershi
     return timeline_.fail(words(member.name(), " has joined ", leader, " of the other cluster"));
   leadership.firstFollowers.try_emplace(process.id, &process);
   if (matchIndex.value >= leadership.entries.size()) return;
-  if (matchIndex < leadership.firstIndex) return checkEarlierTerms(process, leadership, matchIndex);
+  if (matchIndex < leadership.firstIndex) return noteEarlierTerms(process, leadership, matchIndex);
   const StoredEntry& stored = process.volume.lineage.entries.at(matchIndex.value);
   if (stored == leadership.entries[matchIndex.value]) {
     if (std::exchange(process.history, leadership.history) != leadership.history)

@@ -19,10 +19,7 @@ class RepairJudge final : public Judge {
     const auto* alarm = std::get_if<event::AlarmRaised>(&event);
     if (alarm == nullptr) return;
     // A read that has failed has shown it no damage.
-    const auto isQuoted = [&](const std::string& failure) {
-      return alarm->cause.contains(failure);
-    };
-    if (std::ranges::any_of(member.folder.failedReads(), isQuoted)) return;
+    if (quotesAnyOf(alarm->cause, member.folder.failedReads())) return;
     for (const std::string& name : member.folder.flippedFiles()) {
       if (alarm->cause.contains(member.folder.pathOf(name))) named_[&member] = name;
     }
