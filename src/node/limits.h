@@ -181,7 +181,7 @@ constexpr int timeoutsUntilDivergedStands = 10;  // without a leader
 constexpr int timeoutsUntilRaiseRetry = 3;
 // How far a session that is ahead of the clock moves on, in ms. See beginSessionAfter().
 constexpr std::uint64_t maxSessionStep = 1 << 16;
-constexpr std::uint64_t maxSkippedBatches = 1 << 20;  // see PendingProposals
+constexpr std::uint64_t maxSkippedBatches = std::uint64_t{1} << 42;  // see PendingProposals
 constexpr int timeoutsUntilSetTimeRetry = 3;
 constexpr int timeoutsUntilRoomAgain = 3;     // after the log has met a full disk
 constexpr int timeoutsOfPatience = 20;        // at most, with a peer that may still be applying

@@ -82,7 +82,7 @@ void PendingProposals::onNewSession() {
   failSentUpTo(lastSequence_,
                {Error::Code::Timeout,
                 "The command may have been applied. The cluster knows a start of this "
-                "member with a later clock, so the member has begun a new session."});
+                "member with a clock as late or later, so the member has begun a new session."});
 }
 
 void PendingProposals::failSentUpTo(std::uint64_t sequence, const Reason& why) {

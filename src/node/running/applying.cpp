@@ -64,19 +64,20 @@ void RunningNode::onSnapshotLoaded() {
   detector_.onSnapshotLoaded();
   clock_.onSet();
   const machine::ReplicatedState::BatchId own = applier_.state().lastBatchOf(server_.id);
-  if (isOfLaterStart(own)) return beginSessionAfter(own.incarnation);
+  if (isBeyondOwnBatches(own)) return beginSessionAfter(own.incarnation);
   if (own.incarnation == roster_.starts) calls_.proposals.onReplacedBySnapshot(own.sequence);
 }
 
 // Whether that batch of this member comes after all that this process has sent.
-bool RunningNode::isOfLaterStart(const machine::ReplicatedState::BatchId& batch) const {
+bool RunningNode::isBeyondOwnBatches(const machine::ReplicatedState::BatchId& batch) const {
   return std::pair(batch.incarnation, batch.sequence) >
          std::pair(roster_.starts, calls_.proposals.lastSequence());
 }
 
-// The clock normally gives each start a later session. If it has gone back, and the directory is a
-// copy, the cluster may know a later one, and would drop all commands of this. The step is random,
-// since the log may hold further sessions, whose replies must not pass for this member's own.
+// The clock normally gives each start a later session. If the directory is a copy, and the clock
+// has gone back or shows the same time, the cluster may know a later batch, and would drop all
+// commands of this process. The step is random, since the log may hold further sessions, whose
+// replies must not pass for this member's own.
 void RunningNode::beginSessionAfter(std::uint64_t incarnation) {
   roster_.starts = incarnation + 1 + random_.below(maxSessionStep);
   calls_.proposals.onNewSession();

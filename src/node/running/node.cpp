@@ -182,7 +182,7 @@ void RunningNode::onApplied(Index index, const machine::ReplicatedState::Applied
     detector_.onCommandsApplied(replies);
     const auto [origin, incarnation, sequence] = applied.batch;
     if (origin != server_.id) return;
-    if (isOfLaterStart(applied.batch)) return beginSessionAfter(incarnation);
+    if (isBeyondOwnBatches(applied.batch)) return beginSessionAfter(incarnation);
     if (incarnation == roster_.starts) calls_.proposals.onApplied(sequence, replies);
   } else if (applied.effect == Effect::Members) {
     onTableChanged();

@@ -138,7 +138,7 @@ class RunningNode final : public Node {
   // applying.cpp
   Applier::Callbacks applierCallbacks();
   void onSnapshotLoaded();
-  bool isOfLaterStart(const machine::ReplicatedState::BatchId& batch) const;
+  bool isBeyondOwnBatches(const machine::ReplicatedState::BatchId& batch) const;
   void beginSessionAfter(std::uint64_t incarnation);
   void restoreCommit(Index stored);
   void applyCommitted();

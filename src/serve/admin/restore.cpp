@@ -64,7 +64,7 @@ int restoreInto(const RestoreFlags& flags, std::uint64_t retired) {
       clusterIdText(restored->cluster),
       retired == 0 ? ""
                    : "It retires cluster " + clusterIdText(retired) +
-                         ". Its first start looks for that one, for about 11 s.\n"));
+                         ". Its first start looks for that one, usually for 11 s.\n"));
   return exitSuccess;
 }
 
