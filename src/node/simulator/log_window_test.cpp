@@ -290,7 +290,7 @@ TEST_F(SmallWindow, AStopLeavesOnlyFilesThatAStartNeeds) {
   }
 }
 
-TEST(Eviction, APassingErrorAtALaterEntryHidesNoDamage) {
+TEST(Eviction, APassingErrorAtALaterEntryIsNoFlawAndHidesNone) {
   IdleHost host;
   wal::MemoryFolder folder;
   wal::Log log = wal::Log::read(folder, 1, true, 1024).value();
@@ -298,10 +298,13 @@ TEST(Eviction, APassingErrorAtALaterEntryHidesNoDamage) {
   const Write write{.id = 1, .currentTerm = 1, .from = 1, .entries = entries.from(1)};
   ASSERT_TRUE(log.append({&write, 1}));
   LogQueue queue(host, folder, std::move(log), 1s, {});
+  const wal::Error passing(wal::Error::Code::Unreadable, "The read has failed.");
+  queue.onUnreadable(2, passing);
+  EXPECT_FALSE(queue.flaw());
   queue.onUnreadable(1, wal::damage("log-1", 64, "it is broken").error());
-  queue.onUnreadable(2, wal::Error("The read has failed."));
+  queue.onUnreadable(2, passing);
   queue.onReadable(2);
-  EXPECT_THAT(queue.flaw().value_or(wal::Error("")).message, testing::HasSubstr("it is broken"));
+  EXPECT_THAT(queue.flaw().value_or(passing).message, testing::HasSubstr("it is broken"));
 }
 
 TEST(Eviction, SparesASetTimeEntry) {

@@ -225,6 +225,7 @@ void OperatorJudge::checkAcknowledgement(Process& process, Leadership& leadershi
   if (matchIndex < leadership.firstIndex) return noteEarlierTerms(process, leadership, matchIndex);
   const StoredEntry& stored = process.volume.lineage.entries.at(matchIndex.value);
   if (stored == leadership.entries[matchIndex.value]) {
+    process.hidesRivalsEntry = false;
     if (std::exchange(process.history, leadership.history) != leadership.history)
       process.inHistorySince = timeline_.now();
     return;

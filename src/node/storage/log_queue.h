@@ -66,10 +66,10 @@ class LogQueue {
   };
   const std::optional<Unreadable>& unreadable() const { return unreadable_; }
   void onUnreadable(Index index, const wal::Error& error);
-  // That entry was read after all.
+  // That entry was read after all, or is not needed any more. The repair of a flaw() tries again.
   void onReadable(Index index);
-  // Forgets unreadable(). If a start would read its record, that becomes the flaw().
-  void giveUpUnreadable();
+  // Whether a segment that a start needs has that entry, even if it is compacted.
+  bool isReadAtStart(Index index) const;
 
   // Holds the message back, and returns true, if the write that it depends on is not durable yet.
   // takeReleased() returns it once that write is.

@@ -14,7 +14,10 @@ void Storage::watchUnreadable() {
   const std::optional<LogQueue::Unreadable> lost = log_.unreadable();
   if (!lost) return;
   compactor_.dropIfEvictedUpTo(lost->index);
-  if (lost->index <= log_.durableSnapshot()) return log_.giveUpUnreadable();
+  if (lost->index <= log_.durableSnapshot()) {
+    if (log_.isReadAtStart(lost->index)) log_.repair(lost->error);
+    return log_.onReadable(lost->index);
+  }
   if (lacksEntry())
     server_.isLeader() ? callbacks_.handOver(lost->index) : askForSnapshot(lost->index);
   if (!applier_.isMachineAvailable() || !applier_.saveProblem().empty()) return;
