@@ -7,10 +7,31 @@
 #include "node/limits.h"
 #include "node/storage/restore_points.h"
 #include "wal/format.h"
+#include "wal/segment.h"
 
 namespace raft::node::simulator {
 
 namespace {
+
+// A torn write can leave a record that lacks one byte, which nobody can tell from a flipped bit.
+bool hasRetiredRecordWithoutAByte(const SimulatedMember& member) {
+  return std::ranges::any_of(member.folder.files(), [](const auto& file) {
+    const auto number = wal::numberInName(wal::retiredPrefix, file.first);
+    if (!number) return false;
+    wal::MemoryFolder copy;  // which meets none of the planned faults
+    copy.put(file.first, file.second);
+    const std::uint64_t identity = wal::identityOfSegment(copy, file.first).value_or(0);
+    const auto header = wal::readSegmentHeader(copy, identity, *number, wal::retiredPrefix);
+    if (!header) return false;
+    auto reader = wal::SegmentReader::open(copy, *header, 0);
+    if (!reader) return false;
+    reader->forgetChain();
+    while (reader->next().value_or(std::nullopt)) {
+      if (reader->hasRepaired()) return true;
+    }
+    return false;
+  });
+}
 
 // rewind() takes no class that keeps its state.
 bool canRewind(const SimulatedMember& member) {
@@ -79,7 +100,9 @@ void RewindJudge::lostHistory(const SimulatedMember& member, const HistoryLoss& 
       case HistoryLoss::Cause::SwitchedOff: return member.serviceSettings.history == 0s;
       case HistoryLoss::Cause::NoRoom:
         return progress.hasLackedRoom && causes_.hasCause(member, Error::Code::DiskFull);
-      case HistoryLoss::Cause::Damage: return causes_.hasCause(member, Error::Code::FilesLost);
+      case HistoryLoss::Cause::Damage:
+        return causes_.hasCause(member, Error::Code::FilesLost) ||
+               hasRetiredRecordWithoutAByte(member);
       case HistoryLoss::Cause::Fetch: break;
     }
     return !member.isChecked || loss.before == progress.fetched;
