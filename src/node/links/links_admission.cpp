@@ -117,6 +117,10 @@ void Links::onNewPeer(LinkId id, Link& link) {
   if (link.speaks(historyProtocol)) send(id, callbacks_.firstLogEnd());
   if (link.speaks(retirementProtocol) && !succession_.predecessors().members.empty())
     send(id, succession_.predecessors());
+  for (const auto& [otherId, other] : links_) {  // a copy may have come first
+    const bool isDeferred = other.handshake.state() == Handshake::State::Deferred;
+    if (isDeferred && areRivals(link.handshake, other.handshake)) onDeferred(otherId, other);
+  }
 }
 
 // A rival may just have died, so it is asked. If it replies, both run at once.

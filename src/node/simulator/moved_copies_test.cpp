@@ -54,10 +54,29 @@ TEST_F(MovedCopies, OneThatComesAfterTheMoveStops) {
   EXPECT_TRUE(first->isUp() && first->status().leader);
 }
 
+using EarlyCopies = Simulated;
+
+// The copy has started later, and reaches the peers while they wait for the known address.
+TEST_F(EarlyCopies, StopAsSoonAsTheOriginalIsBack) {
+  cluster.network.mayDropDials = false;
+  SimulatedMember& original = follower();
+  SimulatedMember& copy = cluster.copyOf(original);
+  copy.settings.address = cluster.newAddress();
+  copy.wallOffset = 1s;
+  original.crash(Crash::Kill);
+  ASSERT_TRUE(copy.start());
+  timeline.run(100ms);
+  ASSERT_TRUE(original.start());
+  timeline.run(1s);
+  EXPECT_FALSE(copy.isUp());
+  EXPECT_TRUE(write(original));
+}
+
 using EmptyCopies = Simulated;
 
 // Neither copy is the earlier one, so the advice for a member's second process would mislead.
 TEST_F(EmptyCopies, AreToldToEmptyOneAndNothingElse) {
+  cluster.network.mayDropDials = false;  // an alarm is logged once, with its first cause
   const std::vector<std::string> list{cluster.newAddress(), cluster.newAddress()};
   SimulatedMember& original = cluster.newMember();
   original.settings.address = list[0];
