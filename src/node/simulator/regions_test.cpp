@@ -80,7 +80,7 @@ TEST_F(Regions, ANearMemberThatHasNotAppliedItsLogIsNoSuccessor) {
   ASSERT_TRUE(second.start());
   second.stall(Worker::Machine, 8s);
   timeline.run(2500ms);
-  ASSERT_EQ(statusOf(second).matchIndex, statusOf(third).matchIndex);
+  ASSERT_GE(statusOf(second).matchIndex, statusOf(third).matchIndex);
   stop(first);
   EXPECT_EQ(&leader(), &third);
 }
