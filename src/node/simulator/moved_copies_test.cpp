@@ -56,7 +56,7 @@ TEST_F(MovedCopies, OneThatComesAfterTheMoveStops) {
 
 using EarlyCopies = Simulated;
 
-// The copy has started later, and reaches the peers while they wait for the known address.
+// The copy reaches the peers while they wait for the known address. By its clock, it starts later.
 TEST_F(EarlyCopies, StopAsSoonAsTheOriginalIsBack) {
   cluster.network.mayDropDials = false;
   SimulatedMember& original = follower();

@@ -59,6 +59,8 @@ void Operator::repair() {
   while (std::ranges::any_of(volumes_, isOther)) stop(*std::ranges::find_if(volumes_, isOther));
   oddStarts_ = 0;
   isRepairing_ = true;
+  // With small budgets, the backlog of a slow disk would outlast a round of probes.
+  for (Volume& volume : volumes_) volume.member.syncTime = {};
   std::vector<Volume*> volumes = volumesOf(kept);
   std::set<std::string> addresses;
   std::erase_if(volumes, [&](const Volume* each) {
