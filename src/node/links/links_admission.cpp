@@ -118,8 +118,9 @@ void Links::onNewPeer(LinkId id, Link& link) {
   if (link.speaks(retirementProtocol) && !succession_.predecessors().members.empty())
     send(id, succession_.predecessors());
   for (const auto& [otherId, other] : links_) {  // a copy may have come first
-    const bool isDeferred = other.handshake.state() == Handshake::State::Deferred;
-    if (isDeferred && areRivals(link.handshake, other.handshake)) onDeferred(otherId, other);
+    const bool isClaim = other.handshake.state() == Handshake::State::Deferred &&
+                         claimsToBeMember(roster_, other.handshake.hello());
+    if (isClaim && areRivals(link.handshake, other.handshake)) onDeferred(otherId, other);
   }
 }
 
