@@ -38,7 +38,10 @@ class UserWorkload final : public Workload {
       Actor& actor = actors_.emplace_back(world_.newClient());
       actor.client.onlyServer = i % world_.servers.size();
       actor.client.isResult = isDenial;
-      actor.client.repeat(150ms, [this, &actor] { act(actor); });
+      actor.client.repeat(150ms, [this, &actor] {
+        // Most transactions stay open until the next change.
+        if (actor.queued.empty() || world_.timeline.oneIn(4)) act(actor);
+      });
       world_.timeline.at(world_.end, [&actor] {
         if (actor.client.onPush) leave(actor);
       });
