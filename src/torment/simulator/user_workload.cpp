@@ -38,10 +38,7 @@ class UserWorkload final : public Workload {
       Actor& actor = actors_.emplace_back(world_.newClient());
       actor.client.onlyServer = i % world_.servers.size();
       actor.client.isResult = isDenial;
-      actor.client.repeat(150ms, [this, &actor] {
-        // Most transactions stay open until the next change.
-        if (actor.queued.empty() || world_.timeline.oneIn(4)) act(actor);
-      });
+      actor.client.repeat(150ms, [this, &actor] { act(actor); });
       world_.timeline.at(world_.end, [&actor] {
         if (actor.client.onPush) leave(actor);
       });
@@ -88,7 +85,14 @@ class UserWorkload final : public Workload {
       history_.changes.push_back({answer.call, what, grants, revokes, rules.empty()});
       if (rules.empty() && answer.call.isDone()) ++world_.timeline.counters["users deleted"];
       if (what.contains('>')) demandNoClearPassword();  // before a snapshot replaces the entry
-      for (Actor& actor : actors_) act(actor);          // while some members have not applied it
+      actAfterChange();
+    });
+  }
+
+  // While some members have not applied it. Only a later instant tells the judge the order.
+  void actAfterChange() {
+    world_.timeline.after(1us, [this] {
+      for (Actor& actor : actors_) act(actor);
     });
   }
 
@@ -102,7 +106,7 @@ class UserWorkload final : public Workload {
     admin.isResult = [](const RespReply& reply) { return reply.text.contains("No such user"); };
     admin.call({{"CLIENT", "KILL", "USER", "anna"}}, [this](const Answer& answer) {
       history_.changes.push_back({.call = answer.call, .what = "CLIENT KILL ", .deletes = true});
-      for (Actor& actor : actors_) act(actor);
+      actAfterChange();
     });
   }
 
