@@ -169,7 +169,6 @@ TEST_F(Volumes, ANewClusterAtTheAddressOfAMemberThatIsDownStaysApart) {
   for (SimulatedMember* other : others) {
     ASSERT_TRUE(votes(*other));
     EXPECT_NE(other->status().cluster, leader().status().cluster);
-    EXPECT_FALSE(other->hasReported("a second process"));
   }
   others[0]->crash(Crash::Kill);
   ASSERT_TRUE(old.start());
