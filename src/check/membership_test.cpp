@@ -55,5 +55,21 @@ TEST(Membership, AServersOwnBeginningCountsOnce) {
   EXPECT_NE(verdict(check, {ServerSet{1, 2, 3, 4}, ServerSet{7}}), nullptr);
 }
 
+// A server that has joined has only the changes in its log, and not the first configuration.
+TEST(Membership, WithoutABeginningOnlyTheFirstChangeIsNotJudged) {
+  const Server joiner{{{.id = 4, .configuration = {}}, {}}};
+  Membership check;
+  check.started(ms(0), joiner, false);
+  const auto apply = [&](Index index, const Configuration& next) {
+    const Input input = Timeout{};
+    const Effects effects{
+        .apply = {.first = index, .entries = {{1, encode(next), EntryType::Configuration}}}};
+    check.stepped({ms(7), input, effects, joiner});
+    return check.violation();
+  };
+  EXPECT_EQ(apply(1, ServerSet{1, 2, 3, 4}), nullptr);
+  EXPECT_NE(apply(2, ServerSet{4}), nullptr);
+}
+
 }  // namespace
 }  // namespace raft::check::membership_test

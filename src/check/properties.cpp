@@ -19,7 +19,7 @@ void Membership::applied(Time now, const Server& server, const Apply& apply) {
     index_ = here;
     if (entry.type != EntryType::Configuration) continue;
     const std::optional<Configuration> next = decode(entry.command);
-    if (!next || !alwaysOverlap(latest_, *next)) {
+    if (!next || (!latest_.voters.empty() && !alwaysOverlap(latest_, *next))) {
       report(now, server,
              {.property = Property::OverlappingMajorities,
               .entries = {{here, entry.term}},

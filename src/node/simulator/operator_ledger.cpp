@@ -88,11 +88,10 @@ void OperatorLedger::checkSafety(Account& account, bool isFirst, const Effects& 
   if (isFirst) {
     account.safety.started(step.time, server, false);
     account.membership.started(step.time, server, false);
-    account.hasConfiguration |= !server.baseConfiguration.voters.empty();
   } else {
     account.safety.stepped(step);
   }
-  if (account.hasConfiguration) account.membership.stepped(step);
+  account.membership.stepped(step);
   for (const auto* violation : {account.safety.violation(), account.membership.violation()}) {
     if (violation != nullptr) timeline_.fail(nameOf(*violation) + ": " + tell(*violation));
   }

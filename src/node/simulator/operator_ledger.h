@@ -86,7 +86,6 @@ class OperatorLedger {
     bool isForked = false;
     check::Safety safety = {};
     check::Membership membership = {};
-    bool hasConfiguration = false;  // a copy of a joiner does not know the first one
   };
 
   void noteFork(Account& account, const Volume& volume, ServerId id);
