@@ -65,6 +65,7 @@ class MemoryFolder::OpenFile final : public File {
       inode_->unsynced.push_back({offset, std::string(bytes)});
     }
     if (cause == nullptr) return {};
+    inode_->isTorn = true;
     std::unexpected<Error> failure = folder_.failedWrite(name_, cause);
     if (isFull) failure.error().code = Error::Code::DiskFull;
     return failure;
@@ -328,6 +329,7 @@ void MemoryFolder::forgetChangesOf(const std::string& name) {
 }
 
 void MemoryFolder::tearUnsynced(Inode& inode) {
+  inode.isTorn |= !inode.unsynced.empty();
   for (const auto& [offset, bytes] : inode.unsynced) {
     // The share of sectors that reach the disk, in eighths: none, all, few, half or most.
     constexpr std::uint64_t shares[] = {0, 8, 1, 4, 7};

@@ -99,6 +99,8 @@ class MemoryFolder final : public Folder {
   // The names of the files in which flipBit() has left a bit wrong. A segment that is replaced by a
   // copy of itself stays among them.
   std::vector<std::string> flippedFiles() const;
+  // Whether a failure or a power cut has struck a write to this file. Requires that it exists.
+  bool isTorn(const std::string& name) const { return names_.at(name)->isTorn; }
   // Flips those bits back. Requires that no write has covered them.
   void undoFlips();
   // Gives `other` the files that a power cut leaves at worst, but without flipped bits.
@@ -115,6 +117,7 @@ class MemoryFolder final : public Folder {
     std::string durable = {};
     std::vector<UnsyncedWrite> unsynced = {};
     bool isUnreadable = false;
+    bool isTorn = false;
     std::set<std::uint64_t> flippedBits = {};
     void flip(std::uint64_t bit);
     void noteFlipsCopiedFrom(const Inode& original);

@@ -13,11 +13,11 @@ namespace raft::node::simulator {
 
 namespace {
 
-// A torn write can leave a record that lacks one byte, which nobody can tell from a flipped bit.
-bool hasRetiredRecordWithoutAByte(const SimulatedMember& member) {
-  return std::ranges::any_of(member.folder.files(), [](const auto& file) {
+// A torn write can leave a record that is almost whole. No member can tell that from a flipped bit.
+bool hasTornRetiredRecord(const SimulatedMember& member) {
+  return std::ranges::any_of(member.folder.files(), [&](const auto& file) {
     const auto number = wal::numberInName(wal::retiredPrefix, file.first);
-    if (!number) return false;
+    if (!number || !member.folder.isTorn(file.first)) return false;
     wal::MemoryFolder copy;  // which meets none of the planned faults
     copy.put(file.first, file.second);
     const std::uint64_t identity = wal::identityOfSegment(copy, file.first).value_or(0);
@@ -101,8 +101,7 @@ void RewindJudge::lostHistory(const SimulatedMember& member, const HistoryLoss& 
       case HistoryLoss::Cause::NoRoom:
         return progress.hasLackedRoom && causes_.hasCause(member, Error::Code::DiskFull);
       case HistoryLoss::Cause::Damage:
-        return causes_.hasCause(member, Error::Code::FilesLost) ||
-               hasRetiredRecordWithoutAByte(member);
+        return causes_.hasCause(member, Error::Code::FilesLost) || hasTornRetiredRecord(member);
       case HistoryLoss::Cause::Fetch: break;
     }
     return !member.isChecked || loss.before == progress.fetched;
