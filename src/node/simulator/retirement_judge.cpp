@@ -65,7 +65,13 @@ void RetirementJudge::started(Volume& volume) {
   SimulatedMember& member = volume.member;
   const auto file = readRosterFile(member.folder).value_or(std::nullopt);
   Process& process = processes_.emplace_back(Process{volume, file ? file->roster : Roster()});
-  for (Order& order : orders_) noteQuorum(order);
+  for (std::size_t number = 0; number < orders_.size(); ++number) {
+    // A copy from before the successor's first election looks for the old cluster again.
+    const bool looks = process.roster.cluster == orders_[number].successor &&
+                       process.roster.members.size() == 1 && !volume.lineage.promises.vote;
+    if (looks && std::exchange(orders_[number].hasLed, false)) watch(number);
+    noteQuorum(orders_[number]);
+  }
   for (const Process& other : processes_) {
     if (retires(other, process)) process.successor = &other;
   }
