@@ -99,8 +99,9 @@ void Bootstrapper::watchContacts() {
   if (isEmptyFounder && contacts.hasMetOtherCluster())
     standNotBefore_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
   const bool hasWaited = contacts.hasTriedAll() && host_.now() >= standNotBefore_;
+  const std::string besideQuorum = watchOtherQuorum();
   mayStand_ = (hasWaited || !(isEmptyFounder || contacts.yieldsToOthers())) &&
-              !links_.isLookingForOldCluster();
+              !links_.isLookingForOldCluster() && ticksBesideQuorum_ == 0;
   // An empty member soon forgets a cluster that it no longer sees, and then joins the other one.
   std::string sentence = ticksWithoutCluster_ == 0 ? contacts.alarm() : "";
   whyNotServing_ = {Error::Code::OtherCluster, contacts.mustNotServe() ? sentence : ""};
@@ -114,7 +115,20 @@ void Bootstrapper::watchContacts() {
     sentence = words(links_.rejectionReason(), ". One of the two belongs to a second cluster, ",
                      "bootstrapped with an empty directory. Stop the members of that one.");
   }
-  alarms_.set(Error::Code::OtherCluster, std::move(sentence));
+  alarms_.set(Error::Code::OtherCluster, besideQuorum.empty() ? sentence : besideQuorum);
+}
+
+// Returns the alarm's sentence, once that process has answered again. An only voter leads in any
+// case: beside another cluster it refuses clients, but a backup needs a leader.
+std::string Bootstrapper::watchOtherQuorum() {
+  hasHadLeader_ |= server_.leader().has_value();
+  const bool needsVotes = server_.configuration.allVoters().size() > 1;
+  const std::string address = needsVotes && !hasHadLeader_ ? links_.otherQuorum() : "";
+  ticksBesideQuorum_ = address.empty() ? 0 : ticksBesideQuorum_ + 1;
+  if (ticksBesideQuorum_ / heartbeatsPerTimeout < timeoutsUntilRejectionEnds) return {};
+  return words(address, " has a quorum without this member, and the same cluster ID, so this ",
+               "member starts no election. Their logs say why they do not talk. If one side runs ",
+               "from copies of data directories, stop that one.");
 }
 
 // The alarm lasts through a silence, so that it is logged once.

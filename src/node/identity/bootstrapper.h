@@ -3,6 +3,9 @@
 // With Settings::bootstrap, one member creates it: the first of the list, once all others have
 // answered that they are empty and have the same list. The cluster consists of those very folders,
 // so a folder that is wiped later never has a founder's vote.
+//
+// Copies of directories can form a second majority with the same ID, and no member can tell which
+// is the real one. So the one that has a quorum goes on, and the other elects no first leader.
 #pragma once
 #include <string>
 
@@ -36,6 +39,7 @@ class Bootstrapper {
 
  private:
   void watchContacts();
+  std::string watchOtherQuorum();
   void watchOwnAddress();
   void watchStandbyRefusal();
   std::string tryToCreate();
@@ -51,6 +55,8 @@ class Bootstrapper {
   Time ownedUntil_ = {};
   std::int64_t ticksOfObstacle_ = 0;
   std::int64_t ticksOfRefusal_ = 0;
+  std::int64_t ticksBesideQuorum_ = 0;
+  bool hasHadLeader_ = false;  // since its start
   Time standNotBefore_ = {};
   bool mayStand_ = false;
   bool isRestoreDue_ = false;

@@ -96,8 +96,11 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
   const auto handle = [&]<class Kind>(const Kind& it) {
     if constexpr (requires { handshake.receive(it); }) {
       if constexpr (std::same_as<Kind, Hello>) noteHello(link, it);
+      const bool isOpening = handshake.state() == Handshake::State::Opening;
       const Handshake::Next next = handshake.receive(it);
-      if constexpr (std::same_as<Kind, PasswordChallenge>) {
+      if constexpr (std::same_as<Kind, Hello>) {
+        if (isOpening && !link.dialledAddress.empty()) noteQuorum(link);
+      } else if constexpr (std::same_as<Kind, PasswordChallenge>) {
         contacts_.onNoAnswer(link.dialledAddress);  // only a Hello tells the cluster
       } else if constexpr (std::same_as<Kind, PasswordResult>) {
         if (it.isRefused) reportRefusedPassword(link);
@@ -109,7 +112,8 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
     } else if constexpr (std::same_as<Kind, RetireNotice>) {
       return !mustObey(it, link) || deliver(id, link.peer().id, *packet);
     } else if constexpr (std::same_as<Kind, QuorumNotice>) {
-      if (!link.dialledAddress.empty()) succession_.onAnswer(link.dialledAddress, it);
+      link.hasQuorum = !link.dialledAddress.empty();
+      if (link.hasQuorum) succession_.onAnswer(link.dialledAddress, it);
       return true;
     } else {
       link.note(it);
@@ -180,7 +184,9 @@ void Links::selectSendLinks() {
 
 void Links::onRefused(LinkId id) {
   const auto found = links_.find(id);
-  if (found != links_.end()) contacts_.onRefused(found->second.dialledAddress);
+  if (found == links_.end()) return;
+  contacts_.onRefused(found->second.dialledAddress);
+  otherQuorums_.erase(found->second.dialledAddress);
 }
 
 void Links::onClosed(LinkId id, const std::string& why) {
@@ -341,6 +347,7 @@ void Links::tick(const std::vector<std::string>& joiningAddresses) {
   continueLook();
   probe(missing);
   if (now >= disputedUntil_) contacts_.endDispute();
+  std::erase_if(otherQuorums_, [now](const auto& each) { return now >= each.second.until; });
   // A founder must have heard of all empty members lately, by its own timeout, which may be
   // shorter.
   const Duration pingAfter =

@@ -98,6 +98,9 @@ class Links {
   // Whether a peer has done so recently.
   bool isRejected() const { return host_.now() < rejectedUntil_; }
   bool isLookingForOldCluster() const { return succession_.isLooking(); }
+  // Where a process answers that has a quorum in a cluster with this ID, but is no peer. Empty if
+  // none has recently.
+  std::string otherQuorum() const;
   const Contacts& contacts() const { return contacts_; }
   // For a member that is not admitted: the present member that has its address, or 0. Nothing while
   // it is in touch with no cluster that it asks.
@@ -136,6 +139,7 @@ class Links {
     Time lastSentAt = {};
     std::optional<VersionReport> versions = {};
     bool hasFirstLogEnd = false;  // the peer has sent its FirstLogEnd
+    bool hasQuorum = false;       // it has answered a dial with a QuorumNotice
     bool asksAsStandby = false;
     std::string standbyRefusal = {};  // the last one that either side has sent
     std::string in = {};              // an incomplete frame
@@ -156,6 +160,10 @@ class Links {
     std::optional<VersionReport> announced() const {
       return speaks(versionedProtocol) ? versions : VersionReport{};
     }
+  };
+  struct OtherQuorum {
+    std::string address = {};  // as that process names it
+    Time until = {};
   };
   struct Backoff {
     Time notBefore = {};
@@ -192,6 +200,7 @@ class Links {
   void reviewDeferred();
   void noteDispute(const Hello& hello);
   void noteOwnCopy(const Handshake& handshake);
+  void noteQuorum(const Link& link);
 
   // links_succession.cpp
   void onOtherCluster(const Hello& hello, Link& link);
@@ -222,6 +231,7 @@ class Links {
   Time disputedUntil_ = {};
   std::string ownCopyAddress_ = {};
   Time ownCopyRunsUntil_ = {};
+  std::map<std::string, OtherQuorum> otherQuorums_ = {};  // by the dialled address
   LastAddresses lastAddresses_;
   Succession succession_;
   Contacts contacts_{settings_, roster_, succession_};

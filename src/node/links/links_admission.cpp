@@ -11,6 +11,9 @@ namespace raft::node {
 
 namespace {
 
+// A refused connection stays open until it times out. Then the dialler tries again.
+constexpr int timeoutsToMeetAgain = timeoutsUntilDisconnect + (2 * timeoutsBetweenDials);
+
 std::string printableAddressOf(const Hello& hello) {
   return isPrintableAddress(hello.from.address) ? hello.from.address : "";
 }
@@ -29,6 +32,11 @@ bool areRivals(const Handshake& accepted, const Handshake& claimant) {
 
 void Links::noteHello(Link& link, const Hello& hello) {
   if (isOfOtherCluster(roster_, hello)) onOtherCluster(hello, link);
+  const bool isCall =
+      link.dialledAddress.empty() && link.handshake.state() == Handshake::State::Opening;
+  if (isCall && hello.cluster == roster_.cluster && hello.version >= quorumProtocol &&
+      callbacks_.hasQuorum())
+    append(link, QuorumNotice{roster_.cluster});
   if (!link.dialledAddress.empty())
     contacts_.onAnswer(link.dialledAddress, isOfSecondCluster(roster_, hello));
   if (hello.from.id != ServerId{0}) contacts_.onMemberAt(link.dialledAddress, hello.cluster);
@@ -110,6 +118,7 @@ void Links::onNewPeer(LinkId id, Link& link) {
     host_.report(event::ConnectionRestored{peer.id});
   }
   backoffs_.erase(link.dialledAddress);
+  std::erase_if(otherQuorums_, [&](const auto& it) { return it.second.address == peer.address; });
   contacts_.onAnswer(peer.address, false);
   lastAddresses_.note(peer.address, id);
   sendLinks_[peer.id] = id;  // an older one may lead to a process that is gone
@@ -203,7 +212,7 @@ void Links::noteDispute(const Hello& hello) {
   disputedUntil_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
 }
 
-// A member may also have dialled itself. Two copies meet again when their connection has timed out.
+// A member may also have dialled itself.
 void Links::noteOwnCopy(const Handshake& handshake) {
   const Hello& hello = handshake.hello();
   const bool isCopy = roster_.self.id != ServerId{0} && hello.cluster == roster_.cluster &&
@@ -215,9 +224,28 @@ void Links::noteOwnCopy(const Handshake& handshake) {
                                 "it is a second process of this member. Stop the one that runs "
                                 "from an earlier copy of the data directory"});
   if (!callbacks_.hasMoved()) return;
-  constexpr int timeoutsToMeetAgain = timeoutsUntilDisconnect + (2 * timeoutsBetweenDials);
   ownCopyAddress_ = printableAddressOf(hello);
   ownCopyRunsUntil_ = host_.now() + timeoutsToMeetAgain * settings_.electionTimeout;
+}
+
+// It counts until that process becomes a peer, which mostly follows at once. A probe may get no
+// proof of the password, so it only prolongs that. A member may also have dialled itself.
+void Links::noteQuorum(const Link& link) {
+  const std::string& address = link.peer().address;
+  const bool wasNoted = otherQuorums_.erase(link.dialledAddress) != 0;
+  if (!link.hasQuorum || link.handshake.hello().cluster != roster_.cluster) return;
+  const bool isProved = !host_.hasPassword() || link.handshake.proof() == Proof::Given ||
+                        (wasNoted && link.isProbe());
+  const auto isPeer = [&](const auto& it) {
+    return it.second.handshake.isPeer() && it.second.peer().address == address;
+  };
+  if (!isProved || address == roster_.self.address || std::ranges::any_of(links_, isPeer)) return;
+  otherQuorums_[link.dialledAddress] = {
+      address, host_.now() + timeoutsToMeetAgain * settings_.electionTimeout};
+}
+
+std::string Links::otherQuorum() const {
+  return otherQuorums_.empty() ? "" : otherQuorums_.begin()->first;
 }
 
 bool Links::asksAsStandby(const MemberRecord& newcomer) const {

@@ -54,6 +54,43 @@ TEST_F(MovedCopies, OneThatComesAfterTheMoveStops) {
   EXPECT_TRUE(first->isUp() && first->status().leader);
 }
 
+// Two members lead at new addresses. Then their earlier directories start at the old ones.
+class SecondMajority : public MovedCopies, public testing::WithParamInterface<const char*> {
+ protected:
+  void startEarlierOnesWith(const std::string& password) {
+    for (SimulatedMember* it : {first, second}) it->password = GetParam();
+    start(first, {second});
+    start(second, {first});
+    ASSERT_TRUE(eventually([&] { return first->status().leader.has_value(); }));
+    for (SimulatedMember* it : {&cluster.members[0], &cluster.members[1]}) {
+      it->isChecked = false;
+      it->password = password;
+      it->settings.cluster = {};
+      start(it, {first, second});
+    }
+  }
+  bool electsWithin(Duration limit) {
+    return timeline.runUntil([&] { return cluster.members[0].status().leader.has_value(); }, limit);
+  }
+};
+
+TEST_P(SecondMajority, ElectsNoLeaderUntilTheFirstHasStopped) {
+  startEarlierOnesWith(GetParam());
+  EXPECT_FALSE(electsWithin(30s));
+  const auto tellsWhy = testing::Field(&Alarm::message, testing::HasSubstr("starts no election"));
+  EXPECT_THAT(cluster.members[0].status().alarms, testing::Contains(tellsWhy));
+  EXPECT_TRUE(first->status().leader && second->status().leader);
+  for (SimulatedMember* it : {first, second}) it->crash(Crash::Kill);
+  EXPECT_TRUE(electsWithin(5s));
+}
+
+TEST_P(SecondMajority, DoesNotWaitForOneThatLacksItsPassword) {
+  startEarlierOnesWith("other");
+  EXPECT_TRUE(electsWithin(2s));
+}
+
+INSTANTIATE_TEST_SUITE_P(Password, SecondMajority, testing::Values("", "one"));
+
 using EarlyCopies = Simulated;
 
 // The copy reaches the peers while they wait for the known address. By its clock, it starts later.

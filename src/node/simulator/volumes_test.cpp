@@ -1,4 +1,6 @@
 // Cloned, stale and empty volumes.
+#include <array>
+
 #include "node/simulator/faults.h"
 #include "node/simulator/members_fixture.h"
 
@@ -164,15 +166,35 @@ TEST_F(Volumes, ANewClusterAtTheAddressOfAMemberThatIsDownStaysApart) {
     other.settings.bootstrap = list;
     other.isChecked = false;
     ASSERT_TRUE(other.start());
-    timeline.run(2s);
+    timeline.run(2010ms);  // so that their ticks differ
   }
   for (SimulatedMember* other : others) {
     ASSERT_TRUE(votes(*other));
     EXPECT_NE(other->status().cluster, leader().status().cluster);
+    EXPECT_FALSE(other->hasReported("a second process"));
   }
   others[0]->crash(Crash::Kill);
   ASSERT_TRUE(old.start());
   EXPECT_TRUE(write(old));
+}
+
+TEST_F(Volumes, MembersThatReturnElectNoLeaderBesideCopiesThatHaveReusedAnId) {
+  const std::array copies{&cluster.copyOf(cluster.members[0]), &cluster.copyOf(cluster.members[1])};
+  const std::array returning{&cluster.members[2], &joiner(), &joiner()};
+  for (SimulatedMember* it : {returning[1], returning[2]}) ASSERT_TRUE(it->start() && votes(*it));
+  timeline.run(2s);
+  for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
+  SimulatedMember& newcomer = joiner();
+  newcomer.isChecked = false;
+  ASSERT_TRUE(copies[0]->start() && copies[1]->start() && newcomer.start());
+  ASSERT_TRUE(eventually([&] { return newcomer.status().leader.has_value(); }));
+  for (SimulatedMember* it : returning) ASSERT_TRUE(it->start());
+  const auto hasLeader = [&] { return returning[0]->status().leader.has_value(); };
+  EXPECT_FALSE(eventually(hasLeader));
+  EXPECT_TRUE(returning[0]->hasReported("has a quorum without this member"));
+  EXPECT_TRUE(newcomer.status().leader);
+  for (SimulatedMember* it : {copies[0], copies[1], &newcomer}) it->crash(Crash::Kill);
+  EXPECT_TRUE(eventually(hasLeader));
 }
 
 TEST_F(Volumes, EachMemberReportsAndCountsAReplacement) {

@@ -275,7 +275,9 @@ struct SnapshotRequest {  // to the leader of `term`: the sender cannot read tha
 };
 
 // From version 9 on.
-struct QuorumNotice {  // precedes the Hello for a recovered cluster (node/members/succession.h)
+// Precedes the Hello for a dialler of the same cluster (node/identity/bootstrapper.h), or of a
+// recovered one (node/members/succession.h).
+struct QuorumNotice {
   std::uint64_t cluster = 0;  // the sender's, which has a quorum
 };
 // For these two, see node/elections/handover.h.
