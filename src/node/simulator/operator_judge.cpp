@@ -146,7 +146,10 @@ void OperatorJudge::noteEntries(Process& process, const Effects& effects, const 
   const Log& log = server.log;
   Index from = effects.write ? effects.write->from : Index{0};
   if (!std::exchange(process.hasStepped, true)) {
-    process.firstLastTerm = entries.back().term;
+    // A crash may have dropped the last entries of the lineage.
+    const bool hasGrown =
+        effects.more->restore || (effects.write && !effects.write->entries.empty());
+    process.firstLastTerm = hasGrown ? entries.back().term : log.lastTerm();
     from = log.baseIndex() + 1;
   }
   if (effects.more->restore) {

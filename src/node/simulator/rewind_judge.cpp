@@ -161,7 +161,7 @@ Index RewindJudge::checkAt(const SimulatedMember& member, const RewindTarget& ta
   wal::MemoryFolder copy;
   for (const auto& [name, bytes] : member.folder.files()) {
     copy.put(name, bytes);
-    if (wal::numberInName(wal::snapshotPrefix, name) > lastWholeSnapshot.value)
+    if (wal::numberInName(wal::snapshotPrefix, name) > lastWholeSnapshot.value && !bytes.empty())
       copy.flipBit(name, timeline_.random.below(8 * bytes.size()));
   }
   const auto machine = member.blankMachine(UINT32_MAX);
