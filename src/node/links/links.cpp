@@ -107,7 +107,10 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
         selectSendLinks();
       }
       sendHandshake(link);
-      if (next == Handshake::Next::Decide) decide(id, link);
+      if (next == Handshake::Next::Decide) {
+        link.lastReceivedAt = host_.now();
+        decide(id, link);
+      }
       return next != Handshake::Next::Close;
     } else if constexpr (std::same_as<Kind, RetireNotice>) {
       return !mustObey(it, link) || deliver(id, link.peer().id, *packet);

@@ -86,7 +86,6 @@ void Links::decide(LinkId id, Link& link) {
   if (isAccepted && !mergeHello(roster_, hello))
     admission = {Kind::Refused, "its greeting is malformed"};
   link.handshake.conclude(admission.kind);
-  link.lastReceivedAt = host_.now();
   sendHandshake(link);
   const std::string address = printableAddressOf(hello);
   if (!admission.why.empty()) reportOnce(event::PeerRefused{address, admission.why});
@@ -121,7 +120,10 @@ void Links::onNewPeer(LinkId id, Link& link) {
   std::erase_if(otherQuorums_, [&](const auto& it) { return it.second.address == peer.address; });
   contacts_.onAnswer(peer.address, false);
   lastAddresses_.note(peer.address, id);
-  sendLinks_[peer.id] = id;  // an older one may lead to a process that is gone
+  // One that has been silent for longer may lead to a process that is gone.
+  const auto used = links_.find(to(peer.id));
+  if (used == links_.end() || used->second.lastReceivedAt <= link.lastReceivedAt)
+    sendLinks_[peer.id] = id;
   if (link.speaks(identityProtocol)) send(id, callbacks_.watermarks());
   if (link.speaks(historyProtocol)) send(id, callbacks_.firstLogEnd());
   if (link.speaks(retirementProtocol) && !succession_.predecessors().members.empty())

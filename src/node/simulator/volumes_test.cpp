@@ -197,6 +197,23 @@ TEST_F(Volumes, MembersThatReturnElectNoLeaderBesideCopiesThatHaveReusedAnId) {
   EXPECT_TRUE(eventually(hasLeader));
 }
 
+// Its admission gives each of its connections a new verdict, also those that have broken unnoticed.
+TEST_F(Volumes, AReplacementAnswersOnAConnectionThatWorks) {
+  SimulatedMember& old = follower();
+  SimulatedMember& other = cluster.members[old.number() % 3];
+  other.crash(Crash::Kill);
+  old.settings.electionTimeout = 3s;
+  SimulatedMember& member = wiped(old);
+  for (int i = 0; i < 12; ++i) {
+    timeline.run(1s);
+    cluster.network.breakOne();
+  }
+  timeline.run(4s);
+  ASSERT_TRUE(other.start());
+  ASSERT_TRUE(eventually([&] { return member.status().id != ServerId{0}; }));
+  EXPECT_TRUE(write(member));
+}
+
 TEST_F(Volumes, EachMemberReportsAndCountsAReplacement) {
   SimulatedMember& old = follower();
   const std::string report = words("Member 4 replaces member ", old.status().id);
