@@ -147,6 +147,14 @@ void Network::breakOne() {
   ++timeline_.counters["connections broken"];
 }
 
+void Network::dropAllOf(std::uint32_t member) {
+  for (const auto& [name, each] : open_) {
+    if (name.first != member) continue;
+    end(each, CloseNotice::Immediate);
+    end(each.other(), CloseNotice::Never);
+  }
+}
+
 void Network::reset(std::uint32_t member, Duration refusing) {
   timeline_.disturb(refusing);
   refusingUntil_[member] = timeline_.now() + refusing;

@@ -51,6 +51,8 @@ class Network {
   void holdAllFrom(std::uint32_t from, Duration duration);
   // Breaks a random connection. Either side may fail to notice.
   void breakOne();
+  // Breaks all connections of that member. Only that member notices.
+  void dropAllOf(std::uint32_t member);
   // Resets all connections of that member. For a while, dials to it are refused although it runs.
   void reset(std::uint32_t member, Duration refusing = {});
 

@@ -202,13 +202,14 @@ TEST_F(Volumes, AReplacementAnswersOnAConnectionThatWorks) {
   SimulatedMember& old = follower();
   SimulatedMember& other = cluster.members[old.number() % 3];
   other.crash(Crash::Kill);
+  ASSERT_TRUE(write(old));  // so that the leader is elected again
+  const std::uint32_t first = leader().number();
   old.settings.electionTimeout = 3s;
+  cluster.network.mayDropDials = false;
   SimulatedMember& member = wiped(old);
-  for (int i = 0; i < 12; ++i) {
-    timeline.run(1s);
-    cluster.network.breakOne();
-  }
-  timeline.run(4s);
+  timeline.run(2s);
+  cluster.network.dropAllOf(first);
+  timeline.run(2s);
   ASSERT_TRUE(other.start());
   ASSERT_TRUE(eventually([&] { return member.status().id != ServerId{0}; }));
   EXPECT_TRUE(write(member));
