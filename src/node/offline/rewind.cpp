@@ -34,7 +34,7 @@ class Rewinder {
     if (!present) return std::unexpected(present.error());
     const Index end = present->log.lastIndex();
     if (target_.index > end && !present->stoppedAt) return refusal(" ends at entry ", end, ".");
-    findTimeSet(present->log);
+    findTimeSet(present->log, end);
     wal::Result<> result = loadSnapshot(present->committed);
     while (result && !isDone() && last_ < generations_.back().base.index) result = applyRetired();
     if (result) result = apply(*present, end);
@@ -107,8 +107,8 @@ class Rewinder {
   }
 
   // The times before a SetTime may be far ahead. Such an entry is never evicted.
-  void findTimeSet(const Log& log) {
-    for (Index index = std::max(log.baseIndex(), timeSet_) + 1; index <= log.lastIndex(); ++index) {
+  void findTimeSet(const Log& log, Index end) {
+    for (Index index = std::max(log.baseIndex(), timeSet_) + 1; index <= end; ++index) {
       if (const auto time = timeSetBy(log[index]); time && *time <= target_.time) timeSet_ = index;
     }
   }
@@ -116,11 +116,18 @@ class Rewinder {
   wal::Result<> findTimeSet(std::span<const RestorePoint> points) {
     for (std::size_t i = 1; i < points.size(); ++i) {
       if (points[i - 1].time <= std::max(points[i].time, target_.time)) continue;
-      const auto read = wal::readGeneration(folder_, generationAfter(points[i - 1].snapshot), {});
-      if (!read) return std::unexpected(read.error());
-      findTimeSet(read->log);
+      const wal::Generation& generation = generationAfter(points[i - 1].snapshot);
+      if (&generation == &generations_.back()) continue;  // run() has searched that one
+      if (const auto read = readRetired(generation); !read) return std::unexpected(read.error());
     }
     return {};
+  }
+
+  // Its uncommitted entries may have been replaced, so a SetTime among them does not count.
+  wal::Result<wal::GenerationLog> readRetired(const wal::Generation& generation) {
+    auto read = wal::readGeneration(folder_, generation, std::next(&generation)->base);
+    if (read) findTimeSet(read->log, read->committed);
+    return read;
   }
 
   // The log may not continue a snapshot beyond `committed`: a fetched one replaces it.
@@ -154,9 +161,8 @@ class Rewinder {
   wal::Result<> applyRetired() {
     const wal::Generation& generation = generationAfter(last_);
     const wal::EntryId next = std::next(&generation)->base;
-    const auto read = wal::readGeneration(folder_, generation, next);
+    const auto read = readRetired(generation);
     if (!read) return std::unexpected(read.error());
-    findTimeSet(read->log);
     if (wal::Result<> applied = apply(*read, read->committed); !applied) return applied;
     return isDone() || last_ >= next.index ? wal::Result<>() : gapIn(*read);
   }

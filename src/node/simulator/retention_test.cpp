@@ -282,6 +282,32 @@ TEST_F(KeptHistory, ATimeIsThatOfTheCorrectedClocks) {
   }
 }
 
+TEST_F(KeptHistory, ACorrectionThatWasNeverCommittedDoesNotMoveATime) {
+  keeper = &leader();
+  for (SimulatedMember& member : cluster.members) member.wallOffset = 30s;
+  timeline.run(2s);
+  ASSERT_TRUE(write(*keeper, "wanted"));
+  const Duration then = cluster.checks.time.trueTime() + 30s + 500ms;
+  timeline.run(1s);
+  ASSERT_TRUE(write(*keeper, "later"));
+  for (SimulatedMember& member : cluster.members) member.wallOffset = 0s;
+  timeline.run(2s);
+  SimulatedMember& cutOff = *keeper;
+  keeper = &follower();
+  cluster.isolate(cutOff, 8s);
+  EXPECT_FALSE(cluster.await(cutOff.setTime(1s)));
+  cutOff.crash(Crash::Kill);
+  timeline.run(8s);
+  writeAndCompact("meanwhile");
+  ASSERT_TRUE(cluster.await(leader().snapshot(5s)));
+  ASSERT_TRUE(cutOff.start());
+  ASSERT_TRUE(eventually([&] { return cutOff.hasReported("Loaded the leader's snapshot"); }));
+  timeline.run(1s);
+  Recorder recorder;
+  EXPECT_TRUE(rewind(cutOff.folder, recorder, {.time = then}));
+  EXPECT_THAT(recorder.last, HasSubstr("wanted"));
+}
+
 TEST_F(KeptHistory, OutlivesAFailedRead) {
   const Index first = writeAndCompact("first");
   for (std::uint64_t skipped = 0; skipped < 30; ++skipped) {
