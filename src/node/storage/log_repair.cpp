@@ -12,38 +12,45 @@ bool Storage::lacksEntry() const {
 
 void Storage::watchUnreadable() {
   const std::optional<LogQueue::Unreadable> lost = log_.unreadable();
-  if (!lost) return;
+  if (!lost) {
+    ticksWithoutHelp_ = 0;
+    return;
+  }
   compactor_.dropIfEvictedUpTo(lost->index);
   if (lost->index <= log_.durableSnapshot()) {
     if (log_.isReadAtStart(lost->index)) log_.repair(lost->error);
     return log_.onReadable(lost->index);
   }
-  if (lacksEntry())
-    server_.isLeader() ? callbacks_.handOver(lost->index) : askForSnapshot(lost->index);
+  if (lacksEntry() && server_.isLeader()) callbacks_.handOver(lost->index);
+  const bool awaitsHelp = lacksEntry() && !server_.isLeader() && askForSnapshot(lost->index);
+  // A wait only pauses the count: two members that lack the entry hand the lead to each other.
+  if (!awaitsHelp) ++ticksWithoutHelp_;
   if (!applier_.isMachineAvailable() || !applier_.saveProblem().empty()) return;
   const bool isStuck = lost->index > applier_.lastApplied();
   if (isStuck && applier_.hasWork()) return;
   applier_.requestSnapshot(std::min(lost->index, applier_.lastApplied()));
   // If nobody can help, it has saved what it has, and stops as a start on that log would.
-  const Duration helpless = lost->lastAt - std::max(lost->firstAt, awaitedRepairAt_);
-  if (isStuck && lost->error.isDamage() && !applier_.isSnapshotRequested() &&
-      helpless > timeoutsToReadEntry * settings_.electionTimeout) {
+  const bool isHelpless =
+      !awaitsHelp && ticksWithoutHelp_ / heartbeatsPerTimeout >= timeoutsToReadEntry &&
+      lost->lastAt - lost->firstAt > timeoutsToReadEntry * settings_.electionTimeout;
+  if (isStuck && isHelpless && lost->error.isDamage() && !applier_.isSnapshotRequested()) {
     node_.close(
         withRemedy({.message = lost->error.message, .code = codeOf(lost->error)}, settings_.names));
   }
 }
 
-void Storage::askForSnapshot(Index entry) {
+// Returns whether help may come.
+bool Storage::askForSnapshot(Index entry) {
   const ServerId leader = server_.leader().value_or(0);
   if (const LinkId link = links_.to(leader); link != 0) {
-    if (!links_.speaks(leader, repairProtocol)) return;
+    if (!links_.speaks(leader, repairProtocol)) return false;
     links_.send(link, SnapshotRequest{server_.currentTerm, entry});
   } else if (!log_.problem().empty()) {
     // A member that cannot write cannot vote, so the others must elect a leader without it.
     const Configuration& members = server_.configuration;
-    if (!isMajority(members.allVoters() - ServerSet{server_.id}, members)) return;
+    if (!isMajority(members.allVoters() - ServerSet{server_.id}, members)) return false;
   }
-  awaitedRepairAt_ = host_.now();
+  return true;
 }
 
 // The core offers no snapshot to a follower that has acknowledged its entries.

@@ -79,7 +79,7 @@ class Storage {
 
   // log_repair.cpp
   void watchUnreadable();
-  void askForSnapshot(Index entry);
+  bool askForSnapshot(Index entry);
   bool wantsSnapshot(Index index) const { return lacksEntry() && index > applier_.lastAdded(); }
   void onFetched(const Envelope& install);
 
@@ -102,7 +102,7 @@ class Storage {
         reportDiskFailure(host_, event::DiskFailed::Operation::RemoveSnapshot, error);
       }};
   bool lacksRoomForBacklog_ = false;
-  Time awaitedRepairAt_ = {};
+  std::int64_t ticksWithoutHelp_ = 0;  // for an unreadable entry
 };
 
 }  // namespace raft::node
