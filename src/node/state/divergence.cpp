@@ -107,6 +107,8 @@ void DivergenceDetector::followConnections() {
   std::erase_if(outvoted_, isGone);
   std::erase_if(disputed_, isGone);
   hasNews_ |= std::erase_if(digests_, isGone) != 0;
+  // A new member may get the digests before it knows whose make a majority.
+  if (!server_.configuration.voters.empty()) hasNews_ |= !std::exchange(knowsVoters_, true);
   for (const ServerId peer : links_.connected()) {
     if (std::exchange(connections_[peer], links_.to(peer)) == links_.to(peer)) continue;
     needsCheck_ |= hasDigest_;

@@ -87,6 +87,7 @@ class DivergenceDetector {
   std::map<ServerId, LinkId> connections_ = {};
   std::map<ServerId, std::map<Index, Testimony>> digests_ = {};  // this member's, too
   bool hasNews_ = true;
+  bool knowsVoters_ = false;
   std::map<ServerId, Index> judgedAt_ = {};  // the latest comparison that has had a majority
 
   // Each with the entry at which it was found.
