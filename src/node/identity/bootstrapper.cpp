@@ -118,8 +118,8 @@ void Bootstrapper::watchContacts() {
   alarms_.set(Error::Code::OtherCluster, besideQuorum.empty() ? sentence : besideQuorum);
 }
 
-// Returns the alarm's sentence, once that process has answered again. An only voter leads in any
-// case: beside another cluster it refuses clients, but a backup needs a leader.
+// Returns the alarm's sentence, if the wait lasts. An only voter leads in any case: beside another
+// cluster it refuses clients, but a backup needs a leader.
 std::string Bootstrapper::watchOtherQuorum() {
   hasHadLeader_ |= server_.leader().has_value();
   const bool needsVotes = server_.configuration.allVoters().size() > 1;

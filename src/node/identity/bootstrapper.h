@@ -5,7 +5,7 @@
 // so a folder that is wiped later never has a founder's vote.
 //
 // Copies of directories can form a second majority with the same ID, and no member can tell which
-// is the real one. So the one that has a quorum goes on, and the other elects no first leader.
+// is the real one. So one that has a leader goes on, and none elects its first beside another.
 #pragma once
 #include <string>
 

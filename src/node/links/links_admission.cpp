@@ -120,7 +120,7 @@ void Links::onNewPeer(LinkId id, Link& link) {
   std::erase_if(otherQuorums_, [&](const auto& it) { return it.second.address == peer.address; });
   contacts_.onAnswer(peer.address, false);
   lastAddresses_.note(peer.address, id);
-  // One that has been silent for longer may lead to a process that is gone.
+  // A connection that has been silent for longer may lead to a process that is gone.
   const auto used = links_.find(to(peer.id));
   if (used == links_.end() || used->second.lastReceivedAt <= link.lastReceivedAt)
     sendLinks_[peer.id] = id;

@@ -12,10 +12,8 @@ bool Storage::lacksEntry() const {
 
 void Storage::watchUnreadable() {
   const std::optional<LogQueue::Unreadable> lost = log_.unreadable();
-  if (!lost) {
-    ticksWithoutHelp_ = 0;
-    return;
-  }
+  if (!lacksEntry()) ticksWithoutHelp_ = 0;
+  if (!lost) return;
   compactor_.dropIfEvictedUpTo(lost->index);
   if (lost->index <= log_.durableSnapshot()) {
     if (log_.isReadAtStart(lost->index)) log_.repair(lost->error);
