@@ -83,7 +83,8 @@ void Links::receive(LinkId id, std::string_view bytes, const Deliver& deliver) {
     if (!frame) return close(id, frame.error());
     const std::optional<std::string_view>& body = *frame;
     if (!body) break;
-    if (!handleFrame(id, link, *body, deliver)) return close(id, "it sends an invalid message");
+    if (!handleFrame(id, link, *body, deliver))
+      return close(id, "it sends an invalid message, or more commands than this member can queue");
   }
   if (!isBuffered || rest.size() != link.in.size()) link.in = std::string(rest);
 }
