@@ -149,6 +149,19 @@ TEST_F(Divergence, TheAlarmEndsWhenTheWrongMemberIsRemoved) {
   EXPECT_EQ(besides(besides(wrong)).status().problem, "");
 }
 
+TEST_F(Divergence, ANewMemberJudgesTheDigestsThatCameBeforeItsSnapshot) {
+  corrupt(follower());
+  for (int i = 0; i < 40; ++i) ASSERT_TRUE(write(leader(), std::string(100, 'x')));
+  ASSERT_TRUE(cluster.await(leader().snapshot(5s)));
+  leader().stall(Worker::Transfer, 300ms);
+  SimulatedMember& newcomer = joiner();
+  newcomer.mayDiffer = true;
+  ASSERT_TRUE(newcomer.start());
+  ASSERT_TRUE(eventually([&] { return newcomer.hasReported("Voters"); }));
+  timeline.run(500ms);  // less than until the next comparison
+  EXPECT_EQ(newcomer.status().problemCode, Error::Code::Diverged);
+}
+
 TEST_F(Divergence, WithoutAMajorityAllReportItAndServe) {
   for (SimulatedMember& member : cluster.members) member.contents.flaw = member.number();
   ASSERT_TRUE(write(leader()));

@@ -218,6 +218,22 @@ TEST_F(SmallWindow, ALeaderStopsIfNobodyHasTheEntry) {
   }));
 }
 
+// A peer counts as healthy on a new connection until it reports, so it gets the lead again.
+TEST_F(SmallWindow, MembersThatHandTheLeadToEachOtherStopIfNoneHasTheEntry) {
+  writeKilobytes(100);
+  restartWithoutReading();
+  for (SimulatedMember& member : cluster.members) {
+    member.mayStop = true;
+    damageLog(member);
+  }
+  const auto allRun = [&] { return std::ranges::all_of(cluster.members, &SimulatedMember::isUp); };
+  for (int round = 0; round < 50 && allRun(); ++round) {
+    cluster.network.reset(follower().number());
+    timeline.run(1s);
+  }
+  EXPECT_FALSE(allRun());
+}
+
 TEST_F(SmallWindow, AMajorityWithUnreadableEntriesVotesAfterFailedSyncs) {
   writeKilobytes(100);
   for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
