@@ -94,7 +94,7 @@ inline Error::Code codeOf(const wal::Error& error) {
   }
 }
 
-// Adds to an error of loadSnapshot() how to replace the member, if that would help.
+// Adds to the error of a failed load how to replace the member, if that would help.
 inline Reason withRemedy(const Error& error, const OptionNames& names) {
   if (error.code == Error::Code::SnapshotRefused || error.code == Error::Code::NeedsUpgrade) {
     return {error.code, error.message};

@@ -39,7 +39,8 @@ struct Inspection {
 };
 
 // Reads the folder as a start does, and surveys all files, without writing. Loads the snapshot into
-// `machine`, which loses its state. Fails only if the folder cannot be listed.
+// `machine`, which must keep its state in memory, and loses it. Fails only if the folder cannot be
+// listed.
 wal::Result<Inspection> inspect(wal::Folder& folder, machine::Machine& machine);
 // For a folder in use, where a write may look like damage. If `first` has any, it inspects again,
 // and keeps the damage that both have found.

@@ -207,6 +207,32 @@ TEST_F(LastCopy, ALoadWaitsWhileTheDiskFailsAtAnOwedCopy) {
   EXPECT_TRUE(write(first));
 }
 
+// Otherwise a store that falls back to the loaded data, which has no mark, would be refused.
+TEST_F(LastCopy, AStartLoadsNothingUntilItHasRecordedThat) {
+  found({.loadsAtOnce = true, .savesMark = false});
+  const std::string marker = fileName(FileKind::StoreMarked);
+  first.folder.keepFile(marker);
+  EXPECT_THAT(startWith({}), HasSubstr(marker));
+  EXPECT_EQ(first.store.loads, 0U);
+  first.folder.keepFile("");
+  EXPECT_EQ(startWith({}), "");
+}
+
+TEST_F(LastCopy, ALoadWaitsWhileTheDiskFailsAtItsRecord) {
+  found({.syncs = true});
+  failSync();
+  const std::string marker = fileName(FileKind::StoreMarked);
+  first.folder.keepFile(marker);
+  ASSERT_TRUE(first.start());
+  timeline.run(5s);
+  ASSERT_TRUE(first.isUp());
+  EXPECT_TRUE(first.hasReported(marker));
+  EXPECT_EQ(first.store.loads, 0U);
+  first.folder.keepFile("");
+  EXPECT_TRUE(eventually([&] { return first.store.loads == 1; }));
+  EXPECT_TRUE(write(first));
+}
+
 TEST_F(LastCopy, AnOldSnapshotThatStaysBlocksNoStart) {
   found({});
   const std::string old =

@@ -74,9 +74,12 @@ wal::Result<bool> loadStore(wal::Folder& folder, wal::BlockReader& reader,
                             machine::ReplicatedState& state) {
   wal::Result<Directory> directory = Directory::list(folder);
   if (!directory) return std::unexpected(directory.error());
-  return loadBlocks(reader, [&](SnapshotSource& source) {
-    return recordLoad(*directory, state, [&] { return state.load(source); }) && !source.isAmbiguous;
+  wal::Result<bool> recorded = true;
+  const wal::Result<bool> isLoaded = loadBlocks(reader, [&](SnapshotSource& source) {
+    recorded = recordLoad(*directory, state, [&] { return state.load(source); });
+    return recorded.value_or(false) && !source.isAmbiguous;
   });
+  return recorded ? isLoaded : recorded;
 }
 
 wal::Result<bool> loadPart(wal::Folder& folder, wal::BlockReader& reader,
@@ -143,13 +146,6 @@ wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
       wal::Error(wal::Error::Code::Refused,
                  words(folder.pathOf(""), ": the state machine refuses the snapshot up to entry ",
                        index, ". Is this the program that wrote it?")));
-}
-
-Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index,
-                                   machine::ReplicatedState& state) {
-  const wal::Result<std::uint64_t> size = readSnapshot(folder, index, state);
-  if (size) return *size;
-  return notDone(codeOf(size.error()), size.error().message);
 }
 
 // All blocks are checked first: a user's load() need not expect a stream that ends early.

@@ -4,7 +4,6 @@
 #include <functional>
 
 #include "machine/replicated.h"
-#include "node/result.h"
 #include "wal/folder.h"
 #include "wal/snapshot_file.h"
 
@@ -23,7 +22,7 @@ class ByteSum final : public SnapshotSink {
 // Why a ReplicatedState that isDoubtful is not saved.
 wal::Error doubtfulLoad();
 
-// These three return the size of the snapshot. It is 0 if that is discarded, because the machine
+// These two return the size of the snapshot. It is 0 if that is discarded, because the machine
 // has saved no bytes. `hasMachinesBytes`, unless null, learns whether it has.
 wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::uint32_t blockBytes,
                                         const machine::Machine::Frozen& save,
@@ -33,10 +32,6 @@ wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::u
 wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
                                         machine::ReplicatedState& state,
                                         SnapshotPart part = SnapshotPart::All);
-// Like readSnapshot(), for a member. The error is Damaged, FolderUnusable, SnapshotRefused or
-// NeedsUpgrade.
-Result<std::uint64_t> loadSnapshot(wal::Folder& folder, Index index,
-                                   machine::ReplicatedState& state);
 // Checks all blocks, and then gives their bytes to `load`. Returns what that returns.
 wal::Result<bool> loadBlocks(wal::BlockReader& reader,
                              const std::function<bool(SnapshotSource&)>& load);

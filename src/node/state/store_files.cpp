@@ -80,16 +80,27 @@ bool hasRoomToRewrite(const DiskUsage& disk, std::uint64_t snapshotBytes) {
   return disk.totalBytes == 0 || disk.freeBytes >= copiesInARewrite * snapshotBytes;
 }
 
-// An error here loses no data: this record only chooses between a refusal and a copy.
-bool recordLoad(Directory& directory, const machine::ReplicatedState& state,
-                const std::function<bool()>& load) {
+// If the marker outlived a load, a start would refuse the loaded data as foreign. Its absence only
+// turns a refusal into a copy, so a failure to set it is no error.
+wal::Result<bool> recordLoad(Directory& directory, const machine::ReplicatedState& state,
+                             const std::function<bool()>& load) {
   const bool wasMarked = directory.has(FileKind::StoreMarked);
-  if (wasMarked) std::ignore = directory.setMarker(FileKind::StoreMarked, false);
+  // An earlier try may have ended between the removal and its sync.
+  wal::Result<> removed =
+      wasMarked ? directory.setMarker(FileKind::StoreMarked, false) : directory.folder().sync();
+  if (!removed) {
+    removed.error().path = directory.folder().pathOf(fileName(FileKind::StoreMarked));
+    return std::unexpected(removed.error());
+  }
   bool isLoaded = false;
   recordIfThrows(directory.folder(), state.machine(), [&] { isLoaded = load(); });
   if (wasMarked && isLoaded && state.storedMark() != Mark())
     std::ignore = directory.setMarker(FileKind::StoreMarked);
   return isLoaded;
+}
+
+bool isOfLoadRecord(const wal::Folder& folder, const wal::Error& error) {
+  return error.path == folder.pathOf(fileName(FileKind::StoreMarked));
 }
 
 wal::Result<> recordFirstStore(Directory& directory, std::uint64_t hash) {

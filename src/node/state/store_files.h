@@ -32,9 +32,12 @@ constexpr std::uint64_t copiesInARewrite = 3;
 // Whether load() is likely to find room to write a store of that size anew.
 bool hasRoomToRewrite(const DiskUsage& disk, std::uint64_t snapshotBytes);
 
-// Runs `load` within recordIfThrows(), and keeps FileKind::StoreMarked right.
-bool recordLoad(Directory& directory, const machine::ReplicatedState& state,
-                const std::function<bool()>& load);
+// Runs `load` within recordIfThrows(), and keeps FileKind::StoreMarked right. Returns what `load`
+// returns, or an error if it has not run.
+wal::Result<bool> recordLoad(Directory& directory, const machine::ReplicatedState& state,
+                             const std::function<bool()>& load);
+// Whether that is an error of recordLoad(), which leaves the store untouched.
+bool isOfLoadRecord(const wal::Folder& folder, const wal::Error& error);
 
 constexpr std::uint64_t hashOfNoData = 1;  // stands for each store whose hasData() is false
 // The hash of what the store had before its first mark.

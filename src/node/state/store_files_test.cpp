@@ -47,5 +47,20 @@ TEST_F(FailedSync, AnExceptionFromCommitCountsOnADiskWithoutRoomForAFile) {
   EXPECT_TRUE(isRecorded());
 }
 
+using LoadRecord = FailedSync;
+
+TEST_F(LoadRecord, IsDurableAlsoAfterAFailedSyncOfTheDirectory) {
+  Directory directory = Directory::list(folder).value();
+  ASSERT_TRUE(directory.setMarker(FileKind::StoreMarked) && folder.sync());
+  folder.failNextSync();
+  const wal::Result<bool> refused = recordLoad(directory, state, [] { return true; });
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(isOfLoadRecord(folder, refused.error()));
+  folder.failNextSync();
+  EXPECT_FALSE(recordLoad(directory, state, [] { return true; }));
+  EXPECT_EQ(recordLoad(directory, state, [] { return true; }), true);
+  EXPECT_FALSE(directory.has(FileKind::StoreMarked));
+}
+
 }  // namespace
 }  // namespace raft::node::store_files_test
