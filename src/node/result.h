@@ -117,7 +117,7 @@ struct Error {
     // or replace the member.
     DiskStalled,
     // Alarm: a snapshot cannot be saved, stored or deleted, or is corrupt or missing. The member
-    // keeps serving and retries. Fix the cause that the message names.
+    // retries, and keeps serving unless a load waits. Fix the cause that the message names.
     SnapshotFails,
     // Warning: spare disk space is below half of what the member needs, or below the smaller of 512
     // MiB and a tenth of the disk, or fewer than 16 inodes are free. Free space before DiskFull

@@ -173,6 +173,17 @@ TEST_F(KeptState, AFetchedSnapshotWaitsForTheLogAndIsLoadedOnce) {
   EXPECT_EQ(member->store.loads, 1U);
 }
 
+TEST_F(KeptState, AFetchedSnapshotWaitsUntilItsLoadIsRecorded) {
+  member->folder.keepFile(fileName(FileKind::StoreMarked));
+  fetchWhileTheLogStalls();
+  ASSERT_TRUE(eventually([&] { return member->hasReported("Commands and reads wait"); }));
+  ASSERT_TRUE(write(leader()));
+  EXPECT_EQ(member->store.loads, 0U);
+  member->folder.keepFile("");
+  ASSERT_TRUE(eventually([&] { return member->store.loads == 1; }));
+  expectToCatchUp();
+}
+
 TEST_F(KeptState, AStopEndsWhileAFetchedAndARequestedSnapshotWait) {
   fetchWhileTheLogStalls();
   member->snapshot(10s);

@@ -231,7 +231,9 @@ TEST_F(SmallWindow, MembersThatHandTheLeadToEachOtherStopIfNoneHasTheEntry) {
     cluster.network.reset(follower().number());
     timeline.run(1s);
   }
-  EXPECT_FALSE(allRun());
+  EXPECT_TRUE(std::ranges::any_of(cluster.members, [](const SimulatedMember& it) {
+    return !it.isUp() && it.status().problemCode == Error::Code::Damaged;
+  }));
 }
 
 TEST_F(SmallWindow, AMajorityWithUnreadableEntriesVotesAfterFailedSyncs) {

@@ -136,7 +136,7 @@ class Applier {
   void onDiscarded();
   void loadIfDue();
   void load();
-  void postponeLoad(Index index, const wal::Error& error);
+  void postponeLoad(Index index, const wal::Error& error, Duration took);
   void noteDoubt();
   void scheduleSnapshot(std::uint64_t lastSize);
 

@@ -74,12 +74,12 @@ wal::Result<bool> loadStore(wal::Folder& folder, wal::BlockReader& reader,
                             machine::ReplicatedState& state) {
   wal::Result<Directory> directory = Directory::list(folder);
   if (!directory) return std::unexpected(directory.error());
-  wal::Result<bool> recorded = true;
+  wal::Result<bool> hasWorked = true;
   const wal::Result<bool> isLoaded = loadBlocks(reader, [&](SnapshotSource& source) {
-    recorded = recordLoad(*directory, state, [&] { return state.load(source); });
-    return recorded.value_or(false) && !source.isAmbiguous;
+    hasWorked = recordLoad(*directory, state, [&] { return state.load(source); });
+    return hasWorked.value_or(false) && !source.isAmbiguous;
   });
-  return recorded ? isLoaded : recorded;
+  return hasWorked ? isLoaded : hasWorked;
 }
 
 wal::Result<bool> loadPart(wal::Folder& folder, wal::BlockReader& reader,

@@ -88,7 +88,7 @@ wal::Result<bool> recordLoad(Directory& directory, const machine::ReplicatedStat
   // An earlier try may have ended between the removal and its sync.
   wal::Result<> removed =
       wasMarked ? directory.setMarker(FileKind::StoreMarked, false) : directory.folder().sync();
-  if (!removed) {
+  if (!removed) {  // a failed sync names only the directory
     removed.error().path = directory.folder().pathOf(fileName(FileKind::StoreMarked));
     return std::unexpected(removed.error());
   }
@@ -99,7 +99,7 @@ wal::Result<bool> recordLoad(Directory& directory, const machine::ReplicatedStat
   return isLoaded;
 }
 
-bool isOfLoadRecord(const wal::Folder& folder, const wal::Error& error) {
+bool isAboutStoreMarked(const wal::Folder& folder, const wal::Error& error) {
   return error.path == folder.pathOf(fileName(FileKind::StoreMarked));
 }
 

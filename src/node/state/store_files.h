@@ -36,8 +36,8 @@ bool hasRoomToRewrite(const DiskUsage& disk, std::uint64_t snapshotBytes);
 // returns, or an error if it has not run.
 wal::Result<bool> recordLoad(Directory& directory, const machine::ReplicatedState& state,
                              const std::function<bool()>& load);
-// Whether that is an error of recordLoad(), which leaves the store untouched.
-bool isOfLoadRecord(const wal::Folder& folder, const wal::Error& error);
+// True for each error of recordLoad().
+bool isAboutStoreMarked(const wal::Folder& folder, const wal::Error& error);
 
 constexpr std::uint64_t hashOfNoData = 1;  // stands for each store whose hasData() is false
 // The hash of what the store had before its first mark.

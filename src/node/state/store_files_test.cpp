@@ -47,19 +47,22 @@ TEST_F(FailedSync, AnExceptionFromCommitCountsOnADiskWithoutRoomForAFile) {
   EXPECT_TRUE(isRecorded());
 }
 
-using LoadRecord = FailedSync;
-
-TEST_F(LoadRecord, IsDurableAlsoAfterAFailedSyncOfTheDirectory) {
-  Directory directory = Directory::list(folder).value();
-  ASSERT_TRUE(directory.setMarker(FileKind::StoreMarked) && folder.sync());
-  folder.failNextSync();
-  const wal::Result<bool> refused = recordLoad(directory, state, [] { return true; });
-  ASSERT_FALSE(refused);
-  EXPECT_TRUE(isOfLoadRecord(folder, refused.error()));
-  folder.failNextSync();
-  EXPECT_FALSE(recordLoad(directory, state, [] { return true; }));
-  EXPECT_EQ(recordLoad(directory, state, [] { return true; }), true);
-  EXPECT_FALSE(directory.has(FileKind::StoreMarked));
+TEST_F(FailedSync, OfTheDirectoryLetsNoLoadBeginAlsoAtTheNextTry) {
+  ASSERT_TRUE(setMarker(folder, FileKind::StoreMarked) && folder.sync());
+  int loads = 0;
+  const auto tryLoad = [&] {
+    Directory directory = Directory::list(folder).value();
+    return recordLoad(directory, state, [&] { return ++loads != 0; });
+  };
+  for (int tries = 0; tries < 2; ++tries) {
+    folder.failNextSync();
+    const wal::Result<bool> refused = tryLoad();
+    EXPECT_TRUE(!refused && isAboutStoreMarked(folder, refused.error()));
+  }
+  EXPECT_EQ(tryLoad(), true);
+  EXPECT_EQ(loads, 1);
+  folder.crash();
+  EXPECT_FALSE(folder.files().contains(fileName(FileKind::StoreMarked)));
 }
 
 }  // namespace
