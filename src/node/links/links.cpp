@@ -169,19 +169,22 @@ MachineVersion Links::versionToJoin() const {
 }
 
 // Keeps the selected connection as long as it works, because each change makes the member resend
-// its pending calls.
+// its pending calls. One can break unnoticed, while the peer goes on talking on another.
 void Links::selectSendLinks() {
   std::erase_if(sendLinks_, [&](const auto& choice) {
     const auto link = links_.find(choice.second);
     return link == links_.end() || !link->second.handshake.isPeer() ||
            link->second.peer().id != choice.first;
   });
+  const Duration patience = timeoutsUntilUnresponsive * settings_.electionTimeout;
   std::map<ServerId, std::uint64_t> counts;
   for (auto link = links_.rbegin(); link != links_.rend(); ++link) {
     if (!link->second.handshake.isPeer()) continue;
     const ServerId peer = link->second.peer().id;
-    const bool isSendLink = sendLinks_.try_emplace(peer, link->first).first->second == link->first;
-    if (++counts[peer] > host_.budgets().linksPerPeer && !isSendLink)
+    LinkId& selected = sendLinks_.try_emplace(peer, link->first).first->second;
+    if (link->second.lastReceivedAt > links_.at(selected).lastReceivedAt + patience)
+      selected = link->first;
+    if (++counts[peer] > host_.budgets().linksPerPeer && selected != link->first)
       link->second.handshake.refuse();
   }
 }
@@ -340,6 +343,7 @@ void Links::flush() {
 // TCP may take minutes to notice a dead peer, and as long to resume after a partition.
 void Links::tick(const std::vector<std::string>& joiningAddresses) {
   reviewDeferred();
+  selectSendLinks();
   const Time now = host_.now();
   std::vector<LinkId> silent;
   std::set<std::string> missing = addressesToDial(joiningAddresses);

@@ -85,6 +85,21 @@ TEST_F(Failover, ResetsCauseNoElection) {
   for (const auto& member : cluster.members) EXPECT_EQ(member.status().term, term);
 }
 
+// Members that start together dial each other, so each pair has two connections. A silent one is
+// closed only after ten election timeouts.
+TEST(Connections, AMemberLeavesASilentOneForOneThatWorks) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    Cluster cluster(seed, 3);
+    for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
+    const Duration timeout = cluster.members[0].settings.electionTimeout;
+    cluster.timeline.run(10 * timeout);
+    cluster.network.breakOne(true);
+    cluster.timeline.run(5 * timeout);
+    for (SimulatedMember& member : cluster.members)
+      ASSERT_TRUE(cluster.await(member.call({}, 2 * timeout))) << cluster.timeline.story();
+  }
+}
+
 TEST_F(Failover, OnlyAFollowerWithClientsHearsOfAQuickCommitAtOnce) {
   EXPECT_EQ(messagesFor([&] { return write(leader()); }), 4);
   EXPECT_EQ(messagesFor([&] { return write(leader(), "slow"); }), 6);

@@ -136,14 +136,14 @@ void Network::holdAllFrom(std::uint32_t from, Duration duration) {
   for (const auto& [address, to] : listeners_) hold(from, to->number(), duration);
 }
 
-void Network::breakOne() {
+void Network::breakOne(bool isUnnoticed) {
   if (open_.empty()) return;
   const auto place = static_cast<std::int64_t>(timeline_.random.below(open_.size()));
   const End one = std::next(open_.begin(), place)->second;
   constexpr std::array notices{CloseNotice::Immediate, CloseNotice::Immediate, CloseNotice::OnSend,
                                CloseNotice::Never};
-  end(one, timeline_.oneOf(notices));
-  end(one.other(), timeline_.oneOf(notices));
+  for (const End& each : {one, one.other()})
+    end(each, isUnnoticed ? CloseNotice::Never : timeline_.oneOf(notices));
   ++timeline_.counters["connections broken"];
 }
 

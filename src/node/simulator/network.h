@@ -49,8 +49,8 @@ class Network {
   // Nothing arrives in this direction for a while. As with TCP, it arrives afterwards.
   void hold(std::uint32_t from, std::uint32_t to, Duration duration);
   void holdAllFrom(std::uint32_t from, Duration duration);
-  // Breaks a random connection. Either side may fail to notice.
-  void breakOne();
+  // Breaks a random connection. Either side may fail to notice; with `isUnnoticed`, both do.
+  void breakOne(bool isUnnoticed = false);
   // Breaks all connections of that member. Only that member notices.
   void dropAllOf(std::uint32_t member);
   // Resets all connections of that member. For a while, dials to it are refused although it runs.
