@@ -39,7 +39,7 @@ void Links::noteHello(Link& link, const Hello& hello) {
     append(link, QuorumNotice{roster_.cluster});
   if (!link.dialledAddress.empty())
     contacts_.onAnswer(link.dialledAddress, isOfSecondCluster(roster_, hello));
-  if (hello.from.id != ServerId{0}) contacts_.onMemberAt(link.dialledAddress, hello.cluster);
+  if (hello.from.id != ServerId{0}) contacts_.onMemberAt(link.dialledAddress, hello);
   if (!link.isProbe() && isFormerCluster(roster_, hello)) noteDispute(hello);
 }
 
@@ -64,7 +64,7 @@ Admission Links::judge(const Link& link) const {
       .proof = handshake.proof(),
       .isPeer = handshake.isPeer(),
       .dialledAddress = link.dialledAddress,
-      .isInvited = contacts_.invites(hello.cluster),
+      .isInvited = contacts_.invites(hello),
       .hasOtherFingerprint =
           fingerprint != 0 && process_.fingerprint != 0 && fingerprint != process_.fingerprint,
       .hasSelfMoved = callbacks_.hasMoved(),

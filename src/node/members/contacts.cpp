@@ -1,7 +1,9 @@
 #include "node/members/contacts.h"
 
 #include <algorithm>
+#include <ranges>
 
+#include "machine/replicated.h"
 #include "node/words.h"
 
 namespace raft::node {
@@ -21,17 +23,24 @@ Contacts::Contacts(const Settings& settings, const Roster& roster, const Success
       addresses_(contactsOf(settings)),
       untried_(addresses_) {}
 
-void Contacts::onMemberAt(const std::string& address, std::uint64_t cluster) {
-  if (addresses_.contains(address)) clusters_[address] = cluster;
+void Contacts::onMemberAt(const std::string& address, const Hello& hello) {
+  if (addresses_.contains(address)) found_[address] = hello;
   // An empty member that has given up the cluster that it first asked may now join this one.
   // The clusters that it has met may be gone, too; the next answers tell.
   if (roster_.cluster == 0) ofOtherClusters_.clear();
 }
 
-bool Contacts::invites(std::uint64_t cluster) const {
+// A new founder at the address of an old one has the same cluster ID, but another identity.
+bool Contacts::invites(const Hello& hello) const {
   if (settings_.bootstrap.empty() && settings_.cluster.empty() && settings_.join.empty())
     return true;
-  return std::ranges::any_of(clusters_, [&](const auto& each) { return each.second == cluster; });
+  const auto isDisputed = [&](const MemberRecord& member) {
+    const MemberRecord* known = machine::find(hello.members, member.id);
+    return known && !isRemoved(member) && hasOtherIdentity(*known, member);  // ids are reused
+  };
+  return std::ranges::any_of(found_ | std::views::values, [&](const Hello& it) {
+    return it.cluster == hello.cluster && std::ranges::none_of(it.members, isDisputed);
+  });
 }
 
 void Contacts::onAnswer(const std::string& address, bool isOtherCluster) {
@@ -72,11 +81,12 @@ bool Contacts::mayAdmit() const {
 bool Contacts::mustNotServe() const {
   if (hasAlwaysBeenAlone(roster_)) return hasMetOtherCluster();
   const auto isRival = [this](const auto& each) {
+    const std::uint64_t cluster = each.second.cluster;
     const bool isSibling =
-        isRecoveredCluster(each.second) && !isRecoveredFrom(roster_.cluster, each.second);
-    return (isSibling || succession_.spares(each.second)) && ofOtherClusters_.contains(each.first);
+        isRecoveredCluster(cluster) && !isRecoveredFrom(roster_.cluster, cluster);
+    return (isSibling || succession_.spares(cluster)) && ofOtherClusters_.contains(each.first);
   };
-  return roster_.members.size() == 1 && (disputedBy_ || std::ranges::any_of(clusters_, isRival));
+  return roster_.members.size() == 1 && (disputedBy_ || std::ranges::any_of(found_, isRival));
 }
 
 std::string Contacts::alarm() const {

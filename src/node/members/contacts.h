@@ -23,7 +23,7 @@ class Contacts {
 
   const std::set<std::string>& addresses() const { return addresses_; }
   // These four ignore other addresses.
-  void onMemberAt(const std::string& address, std::uint64_t cluster);
+  void onMemberAt(const std::string& address, const Hello& hello);
   void onAnswer(const std::string& address, bool isOtherCluster);
   void onNoAnswer(const std::string& address);
   void onRefused(const std::string& address);  // by its machine: no process listens there
@@ -31,9 +31,9 @@ class Contacts {
   void onDispute(const std::string& address) { disputedBy_ = address; }
   void endDispute() { disputedBy_.reset(); }
 
-  // Whether an empty member may join that cluster. Being dialled is no consent: its address may
-  // have been that of a member. Without any list, it waits for an add().
-  bool invites(std::uint64_t cluster) const;
+  // Whether an empty member may join the sender's cluster. Being dialled is no consent: its address
+  // may have been that of a member. Without any list, it waits for an add().
+  bool invites(const Hello& hello) const;
   // Whether it may admit a newcomer. That would end mustNotServe(), perhaps in both clusters.
   bool mayAdmit() const;
   // Whether this member is alone, and another cluster at these addresses may be the real one.
@@ -52,7 +52,7 @@ class Contacts {
   std::set<std::string> addresses_;
   std::set<std::string> untried_ = {};
   std::set<std::string> ofOtherClusters_ = {};
-  std::map<std::string, std::uint64_t> clusters_ = {};  // the last one found at each address
+  std::map<std::string, Hello> found_ = {};  // the last one at each address
   std::optional<std::string> disputedBy_ = {};
 };
 

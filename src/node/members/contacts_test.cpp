@@ -20,14 +20,31 @@ TEST(Contacts, ANewcomerThatGivesUpItsClusterForgetsTheOthersToo) {
   const Succession succession(host, Directory::list(folder).value(), roster, {}, false);
   Contacts contacts(settings, roster, succession);
   contacts.onAnswer("a:1", true);
-  contacts.onMemberAt("a:1", 2);
+  contacts.onMemberAt("a:1", {.cluster = 2});
   ASSERT_NE(contacts.alarm(), "");
   roster.cluster = 0;
-  contacts.onMemberAt("b:1", 3);
+  contacts.onMemberAt("b:1", {.cluster = 3});
   EXPECT_EQ(contacts.alarm(), "");
   roster.cluster = 3;
   contacts.onAnswer("a:1", true);
   EXPECT_NE(contacts.alarm(), "");
+}
+
+TEST(Contacts, ANewFounderInvitesNobodyToTheOldClusterOfItsAddress) {
+  Settings settings;
+  settings.join = {"a:1"};
+  const Roster roster;
+  IdleHost host;
+  wal::MemoryFolder folder;
+  const Succession succession(host, Directory::list(folder).value(), roster, {}, false);
+  Contacts contacts(settings, roster, succession);
+  const MemberRecord founder{.id = 1, .identity = 11};
+  const MemberRecord oldFounder{.id = 1, .identity = 12};
+  const MemberRecord second{.id = 2, .identity = 13};
+  contacts.onMemberAt("a:1", {.cluster = 7, .from = founder, .members = {founder}});
+  EXPECT_TRUE(contacts.invites({.cluster = 7, .from = second, .members = {founder, second}}));
+  EXPECT_FALSE(contacts.invites({.cluster = 7, .from = second, .members = {oldFounder, second}}));
+  EXPECT_FALSE(contacts.invites({.cluster = 8, .from = second, .members = {founder, second}}));
 }
 
 }  // namespace
