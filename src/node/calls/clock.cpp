@@ -53,8 +53,11 @@ Duration ClusterClock::clockOf(const PeerClock& peer, Duration own, Time now) {
   return mayBeEqual ? own : earliest;
 }
 
+// A peer with a longer election timeout reports less often.
 bool ClusterClock::isRecent(const PeerClock& peer, Time now) const {
-  return now - peer.receivedAt <= timeoutsUntilUnresponsive * settings_.electionTimeout;
+  const Duration timeout = settings_.electionTimeout;
+  return now - peer.receivedAt <= std::clamp(2 * peer.interval, timeoutsUntilUnresponsive * timeout,
+                                             timeoutsUntilDisconnect * timeout);
 }
 
 // Without recent reports of a majority, it is the earliest of all clocks that it has heard of.
@@ -94,10 +97,14 @@ std::optional<Duration> ClusterClock::onReport(ServerId from, const ClockReport&
   const Time echo = bounded(report.echo);
   const bool isOwnEcho =
       report.echo != 0 && echo <= now;  // not from before a restart of the machine
+  const auto last = peers_.find(from);
+  const Duration interval =
+      last == peers_.end() ? Duration() : bounded(report.sentAt) - last->second.sentAt;
   peers_[from] = {.time = bounded(report.time),
                   .roundTrip = isOwnEcho ? now - echo : maxClockTime,
                   .sentAt = bounded(report.sentAt),
-                  .receivedAt = now};
+                  .receivedAt = now,
+                  .interval = interval};
   return isOwnEcho ? std::optional(now - echo) : std::nullopt;
 }
 
@@ -138,12 +145,11 @@ void ClusterClock::tick() {
 }
 
 // A suspend stops the monotonic clock, so reports from before its end seem younger than they are.
-// They may arrive for as long as a silent connection stays open.
+// They may arrive for as long as a silent connection stays open, and be recent for as long again.
 bool ClusterClock::hasJustWoken() {
   const Duration slept = host_.bootTime() - host_.now();
   if (slept - std::exchange(slept_, slept) > maxClockSkew / 4)
-    judgeFrom_ = host_.now() +
-                 (timeoutsUntilDisconnect + timeoutsUntilUnresponsive) * settings_.electionTimeout;
+    judgeFrom_ = host_.now() + 2 * timeoutsUntilDisconnect * settings_.electionTimeout;
   return host_.now() < judgeFrom_;
 }
 

@@ -54,6 +54,19 @@ TEST_F(Clocks, ALeadersWrongClockHasNoEffectAndIsReported) {
   EXPECT_EQ(std::ranges::count(wrong.events(), Event(event::AlarmCleared{WrongClock})), 1);
 }
 
+TEST_F(Clocks, APeerThatReportsSeldomStillConfirmsAClock) {
+  SimulatedMember& seldom = follower();
+  SimulatedMember& wrong = cluster.members[seldom.number() % 3];
+  seldom.crash(Crash::Kill);
+  seldom.settings.electionTimeout *= 8;
+  ASSERT_TRUE(seldom.start());
+  timeline.run(5s);
+  wrong.wallOffset = -8h;
+  timeline.run(10s);
+  EXPECT_FALSE(leader().hasReported("no majority agrees"));
+  EXPECT_TRUE(wrong.hasReported("no majority agrees"));
+}
+
 TEST_F(Clocks, AnErrorBelowTheAlarmHasNoEffectEither) {
   leader().wallOffset = 600ms;
   EXPECT_TRUE(isNear(0s));
