@@ -99,6 +99,10 @@ class MemoryFolder final : public Folder {
   // The names of the files in which flipBit() has left a bit wrong. A segment that is replaced by a
   // copy of itself stays among them.
   std::vector<std::string> flippedFiles() const;
+  // Those bits of one file. None if it does not exist.
+  std::set<std::uint64_t> flippedBitsOf(const std::string& name) const {
+    return names_.contains(name) ? names_.at(name)->flippedBits : std::set<std::uint64_t>();
+  }
   // Whether a failure or a power cut has struck a write to this file. Requires that it exists.
   bool isTorn(const std::string& name) const { return names_.at(name)->isTorn; }
   // Flips those bits back. Requires that no write has covered them.
