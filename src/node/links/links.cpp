@@ -169,22 +169,19 @@ MachineVersion Links::versionToJoin() const {
 }
 
 // Keeps the selected connection as long as it works, because each change makes the member resend
-// its pending calls. One can break unnoticed, while the peer goes on talking on another.
+// its pending calls.
 void Links::selectSendLinks() {
   std::erase_if(sendLinks_, [&](const auto& choice) {
     const auto link = links_.find(choice.second);
     return link == links_.end() || !link->second.handshake.isPeer() ||
            link->second.peer().id != choice.first;
   });
-  const Duration patience = timeoutsUntilUnresponsive * settings_.electionTimeout;
   std::map<ServerId, std::uint64_t> counts;
   for (auto link = links_.rbegin(); link != links_.rend(); ++link) {
     if (!link->second.handshake.isPeer()) continue;
     const ServerId peer = link->second.peer().id;
-    LinkId& selected = sendLinks_.try_emplace(peer, link->first).first->second;
-    if (link->second.lastReceivedAt > links_.at(selected).lastReceivedAt + patience)
-      selected = link->first;
-    if (++counts[peer] > host_.budgets().linksPerPeer && selected != link->first)
+    const bool isSendLink = sendLinks_.try_emplace(peer, link->first).first->second == link->first;
+    if (++counts[peer] > host_.budgets().linksPerPeer && !isSendLink)
       link->second.handshake.refuse();
   }
 }
@@ -340,10 +337,20 @@ void Links::flush() {
   }
 }
 
-// TCP may take minutes to notice a dead peer, and as long to resume after a partition.
+// TCP may take minutes to notice a dead peer, and as long to resume after a partition. The
+// connection on which this member sends gets less time if the peer talks on another.
+bool Links::isSilent(LinkId id, const Link& link) const {
+  const Duration timeout = settings_.electionTimeout;
+  if (host_.now() - link.lastReceivedAt > timeoutsUntilDisconnect * timeout) return true;
+  return to(link.peer().id) == id && std::ranges::any_of(links_, [&](const auto& other) {
+           return other.second.handshake.isPeer() && other.second.peer().id == link.peer().id &&
+                  other.second.lastReceivedAt >
+                      link.lastReceivedAt + timeoutsUntilUnresponsive * timeout;
+         });
+}
+
 void Links::tick(const std::vector<std::string>& joiningAddresses) {
   reviewDeferred();
-  selectSendLinks();
   const Time now = host_.now();
   std::vector<LinkId> silent;
   std::set<std::string> missing = addressesToDial(joiningAddresses);
@@ -364,8 +371,7 @@ void Links::tick(const std::vector<std::string>& joiningAddresses) {
     if (!link.isProbe()) missing.erase(link.dialledAddress);
     const bool isIdle = link.out.empty() && now - link.lastSentAt >= pingAfter;
     if (isIdle && link.handshake.hasGreeted() && !link.handshake.isRefused()) append(link, Ping{});
-    if (now - link.lastReceivedAt > timeoutsUntilDisconnect * settings_.electionTimeout)
-      silent.push_back(id);
+    if (isSilent(id, link)) silent.push_back(id);
   }
   for (const LinkId id : silent) close(id, "it is silent");
   for (const std::string& address : missing) dial(address, named[address]);

@@ -175,6 +175,7 @@ class Links {
   void close(LinkId id, const std::string& why);
   Duration silenceOf(ServerId peer) const;
   void selectSendLinks();
+  bool isSilent(LinkId id, const Link& link) const;
   void reportOnce(const Event& event);
   static void append(Link& link, const Packet& packet);
   static void sendHandshake(Link& link);
