@@ -30,16 +30,18 @@ void Contacts::onMemberAt(const std::string& address, const Hello& hello) {
   if (roster_.cluster == 0) ofOtherClusters_.clear();
 }
 
-// A new founder at the address of an old one has the same cluster ID, but another identity.
+// A new founder at the address of an old one has the same cluster ID, but another identity. That
+// holds also after it has stopped as removed. The IDs of other removed members may have been reused.
 bool Contacts::invites(const Hello& hello) const {
   if (settings_.bootstrap.empty() && settings_.cluster.empty() && settings_.join.empty())
     return true;
-  const auto isDisputed = [&](const MemberRecord& member) {
-    const MemberRecord* known = machine::find(hello.members, member.id);
-    return known && !isRemoved(member) && hasOtherIdentity(*known, member);  // ids are reused
-  };
-  return std::ranges::any_of(found_ | std::views::values, [&](const Hello& it) {
-    return it.cluster == hello.cluster && std::ranges::none_of(it.members, isDisputed);
+  return std::ranges::any_of(found_ | std::views::values, [&](const Hello& listed) {
+    const auto isDisputed = [&](const MemberRecord& member) {
+      const MemberRecord* known = machine::find(hello.members, member.id);
+      const bool mayBeReused = isRemoved(member) && member.id != listed.from.id;
+      return known && !mayBeReused && hasOtherIdentity(*known, member);
+    };
+    return listed.cluster == hello.cluster && std::ranges::none_of(listed.members, isDisputed);
   });
 }
 

@@ -40,11 +40,17 @@ TEST(Contacts, ANewFounderInvitesNobodyToTheOldClusterOfItsAddress) {
   Contacts contacts(settings, roster, succession);
   const MemberRecord founder{.id = 1, .identity = 11};
   const MemberRecord oldFounder{.id = 1, .identity = 12};
+  const MemberRecord removed{.id = 1, .identity = 12, .state = MemberRecord::State::Removed};
   const MemberRecord second{.id = 2, .identity = 13};
   contacts.onMemberAt("a:1", {.cluster = 7, .from = founder, .members = {founder}});
   EXPECT_TRUE(contacts.invites({.cluster = 7, .from = second, .members = {founder, second}}));
   EXPECT_FALSE(contacts.invites({.cluster = 7, .from = second, .members = {oldFounder, second}}));
+  EXPECT_FALSE(contacts.invites({.cluster = 7, .from = second, .members = {removed, second}}));
   EXPECT_FALSE(contacts.invites({.cluster = 8, .from = second, .members = {founder, second}}));
+  contacts.onMemberAt("a:1", {.cluster = 7, .from = second, .members = {removed, second}});
+  EXPECT_TRUE(contacts.invites({.cluster = 7, .from = founder, .members = {founder, second}}));
+  contacts.onMemberAt("a:1", {.cluster = 7, .from = removed, .members = {removed}});
+  EXPECT_FALSE(contacts.invites({.cluster = 7, .from = second, .members = {founder, second}}));
 }
 
 }  // namespace
