@@ -97,9 +97,13 @@ std::optional<Duration> ClusterClock::onReport(ServerId from, const ClockReport&
   const Time echo = bounded(report.echo);
   const bool isOwnEcho =
       report.echo != 0 && echo <= now;  // not from before a restart of the machine
-  const auto last = peers_.find(from);
-  const Duration interval =
-      last == peers_.end() ? Duration() : bounded(report.sentAt) - last->second.sentAt;
+  // Each greeting brings an extra report, so a short gap lowers the interval only a little.
+  Duration interval = {};
+  if (const auto last = peers_.find(from); last != peers_.end()) {
+    const Duration gap = std::clamp(bounded(report.sentAt) - last->second.sentAt, Duration(),
+                                    timeoutsUntilDisconnect * settings_.electionTimeout);
+    interval = std::max(gap, last->second.interval - gap);
+  }
   peers_[from] = {.time = bounded(report.time),
                   .roundTrip = isOwnEcho ? now - echo : maxClockTime,
                   .sentAt = bounded(report.sentAt),

@@ -52,7 +52,7 @@ class ClusterClock {
     Duration roundTrip = {};
     Time sentAt = {};  // by the peer's monotonic clock
     Time receivedAt = {};
-    Duration interval = {};  // since the peer has sent the report before
+    Duration interval = {};  // between its recent reports
   };
 
   Duration ownClock() const;

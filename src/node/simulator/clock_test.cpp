@@ -61,6 +61,7 @@ TEST_F(Clocks, APeerThatReportsSeldomStillConfirmsAClock) {
   seldom.settings.electionTimeout *= 8;
   ASSERT_TRUE(seldom.start());
   timeline.run(5s);
+  ASSERT_NE(&wrong, &leader());
   wrong.wallOffset = -8h;
   timeline.run(10s);
   EXPECT_FALSE(leader().hasReported("no majority agrees"));

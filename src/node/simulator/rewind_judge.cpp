@@ -33,7 +33,7 @@ bool hasTornRetiredRecord(const SimulatedMember& member) {
   });
 }
 
-bool reachesEnd(const SimulatedMember& member) {
+bool canRewindToEnd(const SimulatedMember& member) {
   wal::MemoryFolder copy;
   for (const auto& [name, bytes] : member.folder.files()) copy.put(name, bytes);
   return rewind(copy, *member.blankMachine(UINT32_MAX), {}).has_value();
@@ -183,8 +183,8 @@ Index RewindJudge::checkAt(const SimulatedMember& member, const RewindTarget& ta
   const Progress& truth = members_[member.number()];
   if (found->committed > truth.known) fail("calls entry ", found->committed, " committed");
   // A log that damage has cut short may lack the records that replaced its uncommitted entries.
-  const bool isCutShort =
-      found->logEnd < truth.stored || (!isWhole && last > found->committed && !reachesEnd(member));
+  const bool isCutShort = found->logEnd < truth.stored ||
+                          (!isWhole && last > found->committed && !canRewindToEnd(member));
   if (isCutShort && isWhole) fail("misses the committed entry ", truth.stored);
   const Index committed = isCutShort ? found->committed : std::max(found->committed, truth.stored);
   ++timeline_.counters[last > committed ? "rewinds with uncommitted entries" : "rewinds"];
