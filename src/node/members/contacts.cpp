@@ -31,7 +31,7 @@ void Contacts::onMemberAt(const std::string& address, const Hello& hello) {
 }
 
 // A new founder at the address of an old one has the same cluster ID, but another identity. That
-// holds also after it has stopped as removed. The IDs of other removed members may have been reused.
+// holds also after it has stopped as removed. The ID of another removed member may be reused.
 bool Contacts::invites(const Hello& hello) const {
   if (settings_.bootstrap.empty() && settings_.cluster.empty() && settings_.join.empty())
     return true;
