@@ -24,6 +24,8 @@ class CauseJudge final : public Judge {
   }
   // The operator or a fault has deleted or changed a file of that member.
   void onDamage(const SimulatedMember& member) { given_[member.number()].damage = true; }
+  // Call it before a disk gets its room back: a paused member's workers may have met the limit.
+  void beforeRoom(const SimulatedMember& member) { look(member); }
   // Whether all members run, and have had the time to get over the last fault before `time`.
   bool isCalmSince(Time time) const;
   // Whether that member may now raise that alarm, or fail a call with that error.

@@ -70,7 +70,8 @@ void Nemesis::endDiskFaultLater(SimulatedMember& member, const std::string& what
   swarm_.countIfRises([&folder = member.folder] {
     return folder.failedReads().size() + folder.failedWrites().size();
   });
-  timeline_.at(until, [&member] {
+  timeline_.at(until, [this, &member] {
+    swarm_.causes.beforeRoom(member);
     member.folder.cancelFailures();
     member.folder.keepFile({});
     member.folder.setCapacity(UINT64_MAX);

@@ -87,6 +87,12 @@ void checkViewOf(const SimulatedMember& member, const ServerSet& sick, Timeline&
 
 void checkThatOnlyStoringMembersCount(Cluster& cluster, std::vector<SimulatedMember*> members) {
   Timeline& timeline = cluster.timeline;
+  // A disk that was full counts as such until its member has refilled its reserve.
+  const auto isFull = [](const SimulatedMember* it) {
+    return it->isUp() &&
+           std::ranges::count(it->status().alarms, Error::Code::DiskFull, &Alarm::code) != 0;
+  };
+  timeline.runUntil([&] { return std::ranges::none_of(members, isFull); }, 15s);
   if (members.size() < 3 || members.size() % 2 == 0 || !areSettledVoters(cluster, members)) return;
   ++timeline.counters["sick minority"];
   const std::vector<SimulatedMember*> all = members;
