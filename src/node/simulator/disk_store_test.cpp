@@ -1,4 +1,5 @@
 // Machines that keep their state on disk, on the simulator.
+#include "node/directory/file_kinds.h"
 #include "node/simulator/members_fixture.h"
 #include "wal/format.h"
 
