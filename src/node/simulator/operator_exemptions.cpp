@@ -105,15 +105,22 @@ void OperatorJudge::checkReusedTerm(const Process& process, const Leadership& le
                        leadership.leader->volume.member.name(), ", but does not store it"));
 }
 
-// The digests may show a rival's entry before checkReusedTerm() does. The states then differ.
+// A member acknowledges an entry from before its leader's term. Members compare only terms, so it
+// may have a rival's entry up to there.
+void OperatorJudge::noteEarlierTerms(Process& process, const Leadership& leadership,
+                                     Index matchIndex) const {
+  const StoredEntry& stored = process.volume.lineage.entries.at(matchIndex.value);
+  const StoredEntry& sent = leadership.entries[matchIndex.value];
+  process.hidesRivalsEntry = stored.term == sent.term && stored != sent &&
+                             ledger_.isForked(process.key()) && hasRivalsEntry(process, leadership);
+}
+
+// The digests may show such an entry before checkReusedTerm() does.
 void OperatorJudge::checkDivergence(const Process& reporter) {
-  const auto runs = [&](const Process& it) { return it.isUp() && it.key() == reporter.key(); };
-  const auto isCause = [&](const Leadership& leadership) {
-    return runs(*leadership.leader) && std::ranges::any_of(processes_, [&](const Process& it) {
-             return runs(it) && hasRivalsEntry(it, leadership);
-           });
+  const auto isCause = [&](const Process& it) {
+    return it.isUp() && it.key() == reporter.key() && it.hidesRivalsEntry;
   };
-  if (!ledger_.isForked(reporter.key()) || std::ranges::none_of(leaderships_, isCause)) return;
+  if (std::ranges::none_of(processes_, isCause)) return;
   reporter.volume.member.mayDiffer = isOver_ = true;
   exempt(reusedTerm);
 }
@@ -201,14 +208,6 @@ bool OperatorJudge::isBehind(const Process& process) const {
 bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) {
   const bool hasTwin =
       std::ranges::any_of(processes_, [&](const Process& it) { return it.isTwinOf(process); });
-  // Its request outlasts an empty member that is stopped before its admission.
-  const auto hasAsked = [&](const Process& empty) {
-    const auto isAsked = [&](const Process& it) {
-      return it.cluster == process.cluster && it.startedAt <= empty.endedAt;
-    };
-    return empty.cluster == 0 ? listedBy(empty, isAsked) != nullptr
-                              : empty.cluster == process.cluster;
-  };
   // An empty member with `bootstrap` replaces the one whose address it has got, also a founder that
   // has yet to start, or to hear of the founding.
   const auto hasSharedAddress = [&](const Process& own) {
@@ -222,7 +221,7 @@ bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) {
                      (other.directory != own.directory && other.cluster == process.cluster)) &&
                     !other.settings.bootstrap.empty() && other.hasBegunEmpty() &&
                     (other.startedAt >= own.startedAt ||
-                     (!own.settings.cluster.empty() && hasAsked(other)));
+                     (!own.settings.cluster.empty() && other.cluster == own.cluster));
            });
   };
   if (code == Error::Code::Stale && process.hasRetired) return true;

@@ -224,9 +224,11 @@ void OperatorJudge::checkAcknowledgement(Process& process, Leadership& leadershi
   if (leadership.leader->side != process.side)
     return timeline_.fail(words(member.name(), " has joined ", leader, " of the other cluster"));
   leadership.firstFollowers.try_emplace(process.id, &process);
-  if (matchIndex.value >= leadership.entries.size() || matchIndex < leadership.firstIndex) return;
+  if (matchIndex.value >= leadership.entries.size()) return;
+  if (matchIndex < leadership.firstIndex) return noteEarlierTerms(process, leadership, matchIndex);
   const StoredEntry& stored = process.volume.lineage.entries.at(matchIndex.value);
   if (stored == leadership.entries[matchIndex.value]) {
+    process.hidesRivalsEntry = false;
     if (std::exchange(process.history, leadership.history) != leadership.history)
       process.inHistorySince = timeline_.now();
     return;

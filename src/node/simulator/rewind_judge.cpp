@@ -33,12 +33,6 @@ bool hasTornRetiredRecord(const SimulatedMember& member) {
   });
 }
 
-bool canRewindToEnd(const SimulatedMember& member) {
-  wal::MemoryFolder copy;
-  for (const auto& [name, bytes] : member.folder.files()) copy.put(name, bytes);
-  return rewind(copy, *member.blankMachine(UINT32_MAX), {}).has_value();
-}
-
 // rewind() takes no class that keeps its state.
 bool canRewind(const SimulatedMember& member) {
   return member.isChecked && !member.keepsState && !member.mayDiffer;
@@ -183,14 +177,13 @@ Index RewindJudge::checkAt(const SimulatedMember& member, const RewindTarget& ta
   const Progress& truth = members_[member.number()];
   if (found->committed > truth.known) fail("calls entry ", found->committed, " committed");
   // A log that damage has cut short may lack the records that replaced its uncommitted entries.
-  const bool isCutShort = found->logEnd < truth.stored ||
-                          (!isWhole && last > found->committed && !canRewindToEnd(member));
+  const bool isCutShort = found->logEnd < truth.stored;
   if (isCutShort && isWhole) fail("misses the committed entry ", truth.stored);
   const Index committed = isCutShort ? found->committed : std::max(found->committed, truth.stored);
   ++timeline_.counters[last > committed ? "rewinds with uncommitted entries" : "rewinds"];
   if (last > committed) return found->committed;
   if (digests_.contains(last) && digests_.at(last) != machine->digest())
-    fail("has a wrong state after entry ", last, ", with commits up to ", found->committed);
+    fail("has a wrong state after entry ", last);
   const auto next = times_.upper_bound(last);
   if (!target.index && next != times_.end() && next->first <= committed &&
       next->second <= target.time)
