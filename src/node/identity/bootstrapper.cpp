@@ -99,9 +99,12 @@ void Bootstrapper::watchContacts() {
   if (isEmptyFounder && contacts.hasMetOtherCluster())
     standNotBefore_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
   const bool hasWaited = contacts.hasTriedAll() && host_.now() >= standNotBefore_;
+  hasHadLeader_ |= server_.leader().has_value();
   const std::string besideQuorum = watchOtherQuorum();
+  // That member may know that this one, or one of its voters, runs from an earlier copy.
+  const bool awaitsMember = needsFirstLeader() && links_.awaitsDeferredMember();
   mayStand_ = (hasWaited || !(isEmptyFounder || contacts.yieldsToOthers())) &&
-              !links_.isLookingForOldCluster() && ticksBesideQuorum_ == 0;
+              !links_.isLookingForOldCluster() && ticksBesideQuorum_ == 0 && !awaitsMember;
   // An empty member soon forgets a cluster that it no longer sees, and then joins the other one.
   std::string sentence = ticksWithoutCluster_ == 0 ? contacts.alarm() : "";
   whyNotServing_ = {Error::Code::OtherCluster, contacts.mustNotServe() ? sentence : ""};
@@ -118,12 +121,15 @@ void Bootstrapper::watchContacts() {
   alarms_.set(Error::Code::OtherCluster, besideQuorum.empty() ? sentence : besideQuorum);
 }
 
-// Returns the alarm's sentence, if the wait lasts. An only voter leads in any case: beside another
-// cluster it refuses clients, but a backup needs a leader.
+// An only voter leads in any case: beside another cluster it refuses clients, but a backup needs a
+// leader.
+bool Bootstrapper::needsFirstLeader() const {
+  return !hasHadLeader_ && server_.configuration.allVoters().size() > 1;
+}
+
+// Returns the alarm's sentence, if the wait lasts.
 std::string Bootstrapper::watchOtherQuorum() {
-  hasHadLeader_ |= server_.leader().has_value();
-  const bool needsVotes = server_.configuration.allVoters().size() > 1;
-  const std::string address = needsVotes && !hasHadLeader_ ? links_.otherQuorum() : "";
+  const std::string address = needsFirstLeader() ? links_.otherQuorum() : "";
   ticksBesideQuorum_ = address.empty() ? 0 : ticksBesideQuorum_ + 1;
   if (ticksBesideQuorum_ / heartbeatsPerTimeout < timeoutsUntilRejectionEnds) return {};
   return words(address, " has a quorum without this member, and the same cluster ID, so this ",

@@ -39,6 +39,7 @@ class Bootstrapper {
 
  private:
   void watchContacts();
+  bool needsFirstLeader() const;
   std::string watchOtherQuorum();
   void watchOwnAddress();
   void watchStandbyRefusal();

@@ -101,6 +101,9 @@ class Links {
   // Where a process answers that has a quorum in a cluster with this ID, but is no peer. Empty if
   // none has recently.
   std::string otherQuorum() const;
+  // Whether a member has greeted that is about to become a peer, as one that has moved does. That
+  // ends four election timeouts after this member's start, or after the other's last packet.
+  bool awaitsDeferredMember() const;
   const Contacts& contacts() const { return contacts_; }
   // For a member that is not admitted: the present member that has its address, or 0. Nothing while
   // it is in touch with no cluster that it asks.
@@ -227,6 +230,7 @@ class Links {
   std::map<std::string, Backoff> backoffs_ = {};
   std::vector<Event> reported_ = {};  // since the last successful handshake
   ServerSet lostPeers_ = {};          // the members whose loss was reported
+  ServerSet deferredMembers_ = {};    // since this member's start
   std::string rejectionReason_ = {};
   Time rejectedUntil_ = {};
   Time disputedUntil_ = {};

@@ -144,6 +144,7 @@ void Links::onDeferred(LinkId id, const Link& link) {
         claimed.address,
         "this member is empty, and has not found that cluster at a listed address"});
   }
+  if (claimsToBeMember(roster_, link.handshake.hello())) deferredMembers_.insert(claimed.id);
   const LinkId rival = answeringRivalOf(link);
   if (rival == 0) return;
   if (links_.at(rival).speaks(identityProtocol)) return send(rival, AliveRequest{id});
@@ -248,6 +249,13 @@ void Links::noteQuorum(const Link& link) {
 
 std::string Links::otherQuorum() const {
   return otherQuorums_.empty() ? "" : otherQuorums_.begin()->first;
+}
+
+// The last timeout is for the next connection, and for the watermarks that precede its first RPC.
+bool Links::awaitsDeferredMember() const {
+  const Duration limit = (timeoutsUntilUnresponsive + 1) * settings_.electionTimeout;
+  const auto isAwaited = [&](ServerId id) { return !carriesRpcsTo(id) && silenceOf(id) < limit; };
+  return !those(deferredMembers_, isAwaited).empty();
 }
 
 bool Links::asksAsStandby(const MemberRecord& newcomer) const {

@@ -109,6 +109,44 @@ TEST_F(EarlyCopies, StopAsSoonAsTheOriginalIsBack) {
   EXPECT_TRUE(write(original));
 }
 
+// A lagging member and an earlier copy start. The one that knows better has moved meanwhile.
+class MovedWitness : public Simulated {
+ protected:
+  void SetUp() override {
+    Simulated::SetUp();
+    cluster.network.mayDropDials = false;
+    timeline.run(1s);
+    for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
+    copy = &cluster.copyOf(original);
+    witness.settings.address = cluster.newAddress();
+    witness.settings.cluster = {};
+    ASSERT_TRUE(witness.start() && original.start());
+    ASSERT_TRUE(write(original, "latest"));
+    timeline.run(1s);
+    original.crash(Crash::Kill);
+  }
+
+  SimulatedMember& lagging = cluster.members[0];
+  SimulatedMember& original = cluster.members[1];
+  SimulatedMember& witness = cluster.members[2];
+  SimulatedMember* copy = nullptr;
+};
+
+TEST_F(MovedWitness, StopsTheCopyBeforeTheFirstElection) {
+  ASSERT_TRUE(lagging.start() && copy->start());
+  EXPECT_EQ(read(lagging), "latest");
+  EXPECT_FALSE(copy->isUp());
+  EXPECT_TRUE(witness.isUp());
+}
+
+TEST_F(MovedWitness, ThatVanishesDelaysTheElectionOnlyBriefly) {
+  ASSERT_TRUE(lagging.start());
+  timeline.run(200ms);
+  witness.crash(Crash::Kill);
+  ASSERT_TRUE(original.start());
+  EXPECT_TRUE(timeline.runUntil([&] { return lagging.status().leader.has_value(); }, 3s));
+}
+
 using EmptyCopies = Simulated;
 
 // Neither copy is the earlier one, so the advice for a member's second process would mislead.
