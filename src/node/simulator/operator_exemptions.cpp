@@ -105,26 +105,6 @@ void OperatorJudge::checkReusedTerm(const Process& process, const Leadership& le
                        leadership.leader->volume.member.name(), ", but does not store it"));
 }
 
-// A member acknowledges an entry from before its leader's term. Members compare only terms, so it
-// may have a rival's entry up to there.
-void OperatorJudge::noteEarlierTerms(Process& process, const Leadership& leadership,
-                                     Index matchIndex) const {
-  const StoredEntry& stored = process.volume.lineage.entries.at(matchIndex.value);
-  const StoredEntry& sent = leadership.entries[matchIndex.value];
-  process.hidesRivalsEntry = stored.term == sent.term && stored != sent &&
-                             ledger_.isForked(process.key()) && hasRivalsEntry(process, leadership);
-}
-
-// The digests may show such an entry before checkReusedTerm() does.
-void OperatorJudge::checkDivergence(const Process& reporter) {
-  const auto isCause = [&](const Process& it) {
-    return it.isUp() && it.key() == reporter.key() && it.hidesRivalsEntry;
-  };
-  if (std::ranges::none_of(processes_, isCause)) return;
-  reporter.volume.member.mayDiffer = isOver_ = true;
-  exempt(reusedTerm);
-}
-
 // `sender` is the leader whose snapshot replaces the entries, or null. Members compare only terms.
 void OperatorJudge::checkLastCopy(const Process& process, std::size_t firstDeleted,
                                   const Leadership* sender) {

@@ -42,9 +42,6 @@ void OperatorJudge::started(Volume& volume) {
   member.onStep = [this, &process](const Effects& effects, const Server& server) {
     if (!isOver_) stepped(process, effects, server);
   };
-  member.onEvent = [this, &process](const Event& event) {
-    if (std::holds_alternative<event::StateDiverged>(event)) checkDivergence(process);
-  };
   member.onDown = [this, &process] {
     if (!process.isUp()) return;  // a later start has failed
     noteAdmission(process);
@@ -224,11 +221,9 @@ void OperatorJudge::checkAcknowledgement(Process& process, Leadership& leadershi
   if (leadership.leader->side != process.side)
     return timeline_.fail(words(member.name(), " has joined ", leader, " of the other cluster"));
   leadership.firstFollowers.try_emplace(process.id, &process);
-  if (matchIndex.value >= leadership.entries.size()) return;
-  if (matchIndex < leadership.firstIndex) return noteEarlierTerms(process, leadership, matchIndex);
+  if (matchIndex < leadership.firstIndex || matchIndex.value >= leadership.entries.size()) return;
   const StoredEntry& stored = process.volume.lineage.entries.at(matchIndex.value);
   if (stored == leadership.entries[matchIndex.value]) {
-    process.hidesRivalsEntry = false;
     if (std::exchange(process.history, leadership.history) != leadership.history)
       process.inHistorySince = timeline_.now();
     return;

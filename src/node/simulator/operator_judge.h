@@ -66,10 +66,9 @@ class OperatorJudge {
     ServerId id = 0;
     Time admittedAt = {};
     bool hasStepped = false;
-    bool hasRetired = false;        // the RetirementJudge checks that
-    bool wasAhead = false;          // when it ended
-    bool wasBehind = false;         // likewise
-    bool hidesRivalsEntry = false;  // in what it has acknowledged
+    bool hasRetired = false;  // the RetirementJudge checks that
+    bool wasAhead = false;    // when it ended
+    bool wasBehind = false;   // likewise
     Promises lastPromises = {};
     Error::Code lastProblem = Error::Code::Other;
     Term firstLastTerm = 0;  // the log's last term at the start
@@ -121,8 +120,6 @@ class OperatorJudge {
   void checkSecondCluster(const Process& leader, const History* first, bool needsVotes);
   std::vector<const Process*> witnessesOf(const History& history) const;
   void checkReusedTerm(const Process& process, const Leadership& leadership, Index matchIndex);
-  void noteEarlierTerms(Process& process, const Leadership& leadership, Index matchIndex) const;
-  void checkDivergence(const Process& reporter);
   void checkLastCopy(const Process& process, std::size_t firstDeleted, const Leadership* sender);
   bool hasRivalsEntry(const Process& process, const Leadership& leadership) const;
   bool hasBroughtRivalsTerm(const Process& process, const Leadership& leadership) const;
