@@ -72,6 +72,7 @@ bool Elections::maySend(const Message& message) const {
 // In a term that it cannot store, a member would follow no leader, and serve not even a backup.
 bool Elections::mayReceive(const Message& message) const {
   if (lease.forbids(message)) return false;
+  if (asksForVote(message) && !identity_.bootstrapper.mayVote()) return false;
   return !std::holds_alternative<TimeoutNow::Request>(message) ||
          (log_.problem().empty() && !detector_.hasDiverged());
 }

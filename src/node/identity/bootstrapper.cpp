@@ -101,10 +101,8 @@ void Bootstrapper::watchContacts() {
   const bool hasWaited = contacts.hasTriedAll() && host_.now() >= standNotBefore_;
   hasHadLeader_ |= server_.leader().has_value();
   const std::string besideQuorum = watchOtherQuorum();
-  // That member may know that this one, or one of its voters, runs from an earlier copy.
-  const bool awaitsMember = needsFirstLeader() && links_.awaitsDeferredMember();
   mayStand_ = (hasWaited || !(isEmptyFounder || contacts.yieldsToOthers())) &&
-              !links_.isLookingForOldCluster() && ticksBesideQuorum_ == 0 && !awaitsMember;
+              !links_.isLookingForOldCluster() && ticksBesideQuorum_ == 0;
   // An empty member soon forgets a cluster that it no longer sees, and then joins the other one.
   std::string sentence = ticksWithoutCluster_ == 0 ? contacts.alarm() : "";
   whyNotServing_ = {Error::Code::OtherCluster, contacts.mustNotServe() ? sentence : ""};

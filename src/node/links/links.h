@@ -101,8 +101,8 @@ class Links {
   // Where a process answers that has a quorum in a cluster with this ID, but is no peer. Empty if
   // none has recently.
   std::string otherQuorum() const;
-  // Whether a member has greeted that is about to become a peer, as one that has moved does. That
-  // ends four election timeouts after this member's start, or after the other's last packet.
+  // Whether a member's admission was deferred, as after a move, and it is no peer yet. That ends
+  // four election timeouts after this member's start, or after the other's last packet as a peer.
   bool awaitsDeferredMember() const;
   const Contacts& contacts() const { return contacts_; }
   // For a member that is not admitted: the present member that has its address, or 0. Nothing while

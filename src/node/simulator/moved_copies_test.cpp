@@ -139,6 +139,18 @@ TEST_F(MovedWitness, StopsTheCopyBeforeTheFirstElection) {
   EXPECT_TRUE(witness.isUp());
 }
 
+// After a while, the witness dials only member 1 at short intervals. The copy may stand first.
+TEST_F(MovedWitness, KeepsThePeerThatItHasReachedFromVoting) {
+  for (int round = 0; round < 20; ++round) {
+    timeline.run(5s);
+    ASSERT_TRUE(lagging.start());
+    ASSERT_TRUE(copy->start());
+    timeline.run(800ms);
+    ASSERT_FALSE(lagging.status().leader);
+    for (SimulatedMember* it : {&lagging, copy}) it->crash(Crash::Kill);
+  }
+}
+
 TEST_F(MovedWitness, ThatVanishesDelaysTheElectionOnlyBriefly) {
   ASSERT_TRUE(lagging.start());
   timeline.run(200ms);
