@@ -100,6 +100,7 @@ void Bootstrapper::watchContacts() {
     standNotBefore_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
   const bool hasWaited = contacts.hasTriedAll() && host_.now() >= standNotBefore_;
   hasHadLeader_ |= server_.leader().has_value();
+  if (yieldsToLaterTerm()) ++ticksOfYielding_;
   const std::string besideQuorum = watchOtherQuorum();
   mayStand_ = (hasWaited || !(isEmptyFounder || contacts.yieldsToOthers())) &&
               !links_.isLookingForOldCluster() && ticksBesideQuorum_ == 0;
@@ -123,6 +124,14 @@ void Bootstrapper::watchContacts() {
 // leader.
 bool Bootstrapper::needsFirstLeader() const {
   return !hasHadLeader_ && server_.configuration.allVoters().size() > 1;
+}
+
+// Earlier copies of a majority would use a term again, and terms would then hide that the logs
+// differ. So the peer that has seen that term gets time to stand first. It may be unable to.
+bool Bootstrapper::yieldsToLaterTerm() const {
+  return needsFirstLeader() &&
+         ticksOfYielding_ / heartbeatsPerTimeout < timeoutsUntilUnresponsive &&
+         links_.hasPeerBeyond(server_.currentTerm);
 }
 
 // Returns the alarm's sentence, if the wait lasts.

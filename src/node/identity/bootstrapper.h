@@ -29,7 +29,7 @@ class Bootstrapper {
   // A tick may give the roster a cluster.
   void tick();
   // Whether this member may stand for an election.
-  bool mayStand() const { return mayStand_ && mayVote(); }
+  bool mayStand() const { return mayStand_ && mayVote() && !yieldsToLaterTerm(); }
   // A member whose admission is deferred may know that a candidate runs from an earlier copy.
   bool mayVote() const { return !needsFirstLeader() || !links_.awaitsDeferredMember(); }
   // The reason has no text while this member may serve clients.
@@ -42,6 +42,7 @@ class Bootstrapper {
  private:
   void watchContacts();
   bool needsFirstLeader() const;
+  bool yieldsToLaterTerm() const;
   std::string watchOtherQuorum();
   void watchOwnAddress();
   void watchStandbyRefusal();
@@ -59,7 +60,8 @@ class Bootstrapper {
   std::int64_t ticksOfObstacle_ = 0;
   std::int64_t ticksOfRefusal_ = 0;
   std::int64_t ticksBesideQuorum_ = 0;
-  bool hasHadLeader_ = false;  // since its start
+  std::int64_t ticksOfYielding_ = 0;  // since its start
+  bool hasHadLeader_ = false;         // since its start
   Time standNotBefore_ = {};
   bool mayStand_ = false;
   bool isRestoreDue_ = false;

@@ -123,7 +123,7 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
       link.note(it);
       if (handshake.state() == Handshake::State::Opening) return false;
       if (!handshake.isPeer()) return true;
-      if constexpr (std::same_as<Kind, FirstLogEnd>) link.hasFirstLogEnd = true;
+      if constexpr (std::same_as<Kind, FirstLogEnd>) link.firstLogTerm = it.term;
       if constexpr (std::same_as<Kind, AliveResponse>) onAlive(link, it.requestId);
       if constexpr (std::same_as<Kind, Predecessors>) {
         if (succession_.learn(it)) broadcast(it, retirementProtocol);
@@ -229,6 +229,12 @@ LinkId Links::to(ServerId peer) const {
 bool Links::carriesRpcsTo(ServerId peer) const {
   const auto found = links_.find(to(peer));
   return found != links_.end() && found->second.carriesRpcs();
+}
+
+bool Links::hasPeerBeyond(Term term) const {
+  return std::ranges::any_of(links_, [&](const auto& it) {
+    return it.second.handshake.isPeer() && it.second.firstLogTerm > term;
+  });
 }
 
 ServerSet Links::connected() const {

@@ -159,6 +159,27 @@ TEST_F(MovedWitness, ThatVanishesDelaysTheElectionOnlyBriefly) {
   EXPECT_TRUE(timeline.runUntil([&] { return lagging.status().leader.has_value(); }, 3s));
 }
 
+class EarlierMajority : public Simulated, public testing::WithParamInterface<int> {};
+
+// The parameter shifts the random numbers, so that any member's timer may fire first.
+TEST_P(EarlierMajority, LetsAPeerWithALaterTermStandFirst) {
+  for (int i = 0; i < GetParam(); ++i) timeline.random.next();
+  cluster.network.mayDropDials = false;
+  const auto killAll = [&] {
+    for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
+  };
+  killAll();
+  SimulatedMember& first = cluster.copyOf(cluster.members[0]);
+  SimulatedMember& second = cluster.copyOf(cluster.members[1]);
+  for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
+  ASSERT_TRUE(write(cluster.members[2], "latest"));
+  killAll();
+  ASSERT_TRUE(first.start() && second.start() && cluster.members[2].start());
+  EXPECT_EQ(read(cluster.members[2]), "latest");
+}
+
+INSTANTIATE_TEST_SUITE_P(Draws, EarlierMajority, testing::Range(0, 6));
+
 using EmptyCopies = Simulated;
 
 // Neither copy is the earlier one, so the advice for a member's second process would mislead.
