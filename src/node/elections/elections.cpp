@@ -14,6 +14,12 @@ bool asksForVote(const Message& message) {
          std::holds_alternative<RequestVote::Request>(message);
 }
 
+// A pre-vote is for the term after its sender's.
+Term electionTermOf(const Message& request) {
+  const auto* preVote = std::get_if<PreVote::Request>(&request);
+  return preVote ? preVote->term : termOf(request);
+}
+
 }  // namespace
 
 Elections::Elections(const NodeParts& node, const IdentityGuard& identity,
@@ -72,7 +78,8 @@ bool Elections::maySend(const Message& message) const {
 // In a term that it cannot store, a member would follow no leader, and serve not even a backup.
 bool Elections::mayReceive(const Message& message) const {
   if (lease.forbids(message)) return false;
-  if (asksForVote(message) && !identity_.bootstrapper.mayVote()) return false;
+  if (asksForVote(message) && !identity_.bootstrapper.mayVoteIn(electionTermOf(message)))
+    return false;
   return !std::holds_alternative<TimeoutNow::Request>(message) ||
          (log_.problem().empty() && !detector_.hasDiverged());
 }

@@ -100,7 +100,7 @@ void Bootstrapper::watchContacts() {
     standNotBefore_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
   const bool hasWaited = contacts.hasTriedAll() && host_.now() >= standNotBefore_;
   hasHadLeader_ |= server_.leader().has_value();
-  if (yieldsToLaterTerm()) ++ticksOfYielding_;
+  if (yieldsToLaterTerm() && !links_.awaitsDeferredMember()) ++ticksOfYielding_;
   const std::string besideQuorum = watchOtherQuorum();
   mayStand_ = (hasWaited || !(isEmptyFounder || contacts.yieldsToOthers())) &&
               !links_.isLookingForOldCluster() && ticksBesideQuorum_ == 0;
@@ -118,6 +118,12 @@ void Bootstrapper::watchContacts() {
                      "bootstrapped with an empty directory. Stop the members of that one.");
   }
   alarms_.set(Error::Code::OtherCluster, besideQuorum.empty() ? sentence : besideQuorum);
+}
+
+// A member whose admission is deferred may know that a candidate runs from an earlier copy.
+bool Bootstrapper::mayVoteIn(Term term) const {
+  if (needsFirstLeader() && links_.awaitsDeferredMember()) return false;
+  return !yieldsToLaterTerm() || !links_.hasPeerBeyond(term - 1);
 }
 
 // An only voter leads in any case: beside another cluster it refuses clients, but a backup needs a

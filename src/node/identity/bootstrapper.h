@@ -29,9 +29,9 @@ class Bootstrapper {
   // A tick may give the roster a cluster.
   void tick();
   // Whether this member may stand for an election.
-  bool mayStand() const { return mayStand_ && mayVote() && !yieldsToLaterTerm(); }
-  // A member whose admission is deferred may know that a candidate runs from an earlier copy.
-  bool mayVote() const { return !needsFirstLeader() || !links_.awaitsDeferredMember(); }
+  bool mayStand() const { return mayStand_ && mayVoteIn(server_.currentTerm + 1); }
+  // Whether it may answer a request for a vote or a pre-vote in that term.
+  bool mayVoteIn(Term term) const;
   // The reason has no text while this member may serve clients.
   const Reason& whyNotServing() const { return whyNotServing_; }
   // Whether the host must create the cluster now, by ServiceSettings::bootstrapsFromBackup.

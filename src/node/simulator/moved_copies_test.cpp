@@ -159,26 +159,47 @@ TEST_F(MovedWitness, ThatVanishesDelaysTheElectionOnlyBriefly) {
   EXPECT_TRUE(timeline.runUntil([&] { return lagging.status().leader.has_value(); }, 3s));
 }
 
-class EarlierMajority : public Simulated, public testing::WithParamInterface<int> {};
-
-// The parameter shifts the random numbers, so that any member's timer may fire first.
-TEST_P(EarlierMajority, LetsAPeerWithALaterTermStandFirst) {
-  for (int i = 0; i < GetParam(); ++i) timeline.random.next();
-  cluster.network.mayDropDials = false;
-  const auto killAll = [&] {
+// Two members start from copies of an earlier term, beside one with its latest directory.
+class EarlierMajority : public Simulated {
+ protected:
+  void SetUp() override {
+    Simulated::SetUp();
+    cluster.network.mayDropDials = false;
+    killAll();
+    first = &cluster.copyOf(cluster.members[0]);
+    second = &cluster.copyOf(cluster.members[1]);
+    for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
+    ASSERT_TRUE(write(latest, "latest"));
+    killAll();
+    latest.settings.electionTimeout = 400ms;  // so that a copy's timer is likely to fire first
+  }
+  void killAll() {
     for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
-  };
-  killAll();
-  SimulatedMember& first = cluster.copyOf(cluster.members[0]);
-  SimulatedMember& second = cluster.copyOf(cluster.members[1]);
-  for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
-  ASSERT_TRUE(write(cluster.members[2], "latest"));
-  killAll();
-  ASSERT_TRUE(first.start() && second.start() && cluster.members[2].start());
-  EXPECT_EQ(read(cluster.members[2]), "latest");
+  }
+  void startAll() { ASSERT_TRUE(first->start() && second->start() && latest.start()); }
+
+  SimulatedMember& latest = cluster.members[2];
+  SimulatedMember* first = nullptr;
+  SimulatedMember* second = nullptr;
+};
+
+TEST_F(EarlierMajority, LetsThePeerWithALaterTermStandFirst) {
+  startAll();
+  EXPECT_EQ(read(latest), "latest");
 }
 
-INSTANTIATE_TEST_SUITE_P(Draws, EarlierMajority, testing::Range(0, 6));
+TEST_F(EarlierMajority, GivesNoVoteToACopyThatHasNotMetThatPeer) {
+  cluster.network.hold(latest.number(), second->number(), 1500ms);
+  startAll();
+  EXPECT_EQ(read(latest), "latest");
+}
+
+TEST_F(EarlierMajority, DoesNotWaitLongForThatPeer) {
+  latest.settings.electionTimeout = 10s;
+  latest.mayStop = true;
+  startAll();
+  EXPECT_TRUE(timeline.runUntil([&] { return first->status().leader.has_value(); }, 3s));
+}
 
 using EmptyCopies = Simulated;
 

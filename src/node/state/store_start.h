@@ -39,7 +39,7 @@ struct StoreFacts {
   Index snapshotIndex = 0;
   Index markIndex = 0;
   bool hasEntries = false;
-  bool knowsFirst = false;           // it has store-first-*, unlike that of an earlier release
+  bool knowsFirst = false;           // it has store-first-*
   bool isSeeded = false;             // it has store-seeded
   bool mayHaveUnmarkedLoad = false;  // it lacks store-marked
   bool mustRewrite = false;          // it has store-syncing, and the disk has room
