@@ -171,12 +171,16 @@ class EarlierMajority : public Simulated {
     for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
     ASSERT_TRUE(write(latest, "latest"));
     killAll();
-    latest.settings.electionTimeout = 400ms;  // so that a copy's timer is likely to fire first
   }
   void killAll() {
     for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
   }
-  void startAll() { ASSERT_TRUE(first->start() && second->start() && latest.start()); }
+  // After the greetings, the latest member is not heard until the timers of both copies have fired.
+  void startAll() {
+    ASSERT_TRUE(first->start() && second->start() && latest.start());
+    timeline.run(100ms);
+    cluster.network.holdAllFrom(latest.number(), 600ms);
+  }
 
   SimulatedMember& latest = cluster.members[2];
   SimulatedMember* first = nullptr;
