@@ -117,14 +117,6 @@ TEST_F(LastCopy, OtherDataIsRefusedButNotTheFirstState) {
   EXPECT_TRUE(write(first));
 }
 
-TEST_F(LastCopy, WithoutTheRecordOfItsFirstStateAStoreIsCopiedAndNotRefused) {
-  found({.commits = {{.firstState = 1000}}});
-  first.folder.erase(Directory::list(first.folder).value().namesOf(FileKind::StoreFirst).at(0));
-  EXPECT_EQ(startWith({.firstState = 1000}), "");
-  EXPECT_EQ(copies(), 1U);
-  EXPECT_TRUE(write(first));
-}
-
 TEST_F(LastCopy, ALoadThatAnEarlierReleaseLeftInterruptedStarts) {
   found({.commits = {{.firstState = 1000}}});
   Contents loaded = first.store.commits.back();

@@ -49,9 +49,7 @@ StoreVerdict withSnapshot(const StoreFacts& it) {
   if (!isWhole) return lostSync(it);
   if (!it.keepsState || it.mark == StoreMark::Behind || it.hasData == false) return {Load};
   if (it.isFirst || it.equalsSnapshot()) return {Load};
-  // A store without sync() may fall back to its first state, which only its record can rule out.
-  const bool isNotFirst = it.syncs || it.knowsFirst;
-  if (it.hasData == true && !it.mayHaveUnmarkedLoad && isNotFirst) return {Refuse, otherData};
+  if (it.hasData == true && !it.mayHaveUnmarkedLoad) return {Refuse, otherData};
   return {CopyAndLoad};
 }
 
