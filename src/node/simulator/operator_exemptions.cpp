@@ -146,14 +146,11 @@ bool OperatorJudge::hasBroughtRivalsTerm(const Process& process,
                                          const Leadership& leadership) const {
   const Term brought =
       process.hasStepped ? process.firstLastTerm : process.volume.lineage.entries.back().term;
-  const auto isOwn = [&](const Process* it) {
-    for (auto at = process.previous; at; at = processes_[*at].previous) {
-      if (&processes_[*at] == it) return true;
-    }
-    return false;
-  };
   return brought == leadership.term && ledger_.isForked(process.key()) &&
          std::ranges::any_of(leaderships_, [&](const Leadership& rival) {
+           const auto isOwn = [&](const Process* it) {
+             return it != &process && it->directory == process.directory;
+           };
            const auto follower = rival.firstFollowers.find(process.id);
            return &rival != &leadership && rival.term == leadership.term &&
                   (isOwn(rival.leader) ||

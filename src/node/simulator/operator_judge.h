@@ -60,7 +60,6 @@ class OperatorJudge {
     Side side = volume.lineage.side;
     std::uint64_t directory = volume.lineage.directory;
     std::uint64_t original = volume.lineage.original;
-    std::optional<std::size_t> previous = volume.lineage.lastProcess;  // also before a copy
     Time endedAt = Time::max();
     std::uint64_t cluster = 0;  // 0: it is not admitted
     ServerId id = 0;

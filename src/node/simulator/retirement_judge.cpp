@@ -26,13 +26,6 @@ bool RetirementJudge::isOfCopy(const Order& order) const {
 }
 
 // A member that has joined knows of the order once it has stored an entry.
-bool RetirementJudge::hasOrder(const Process& process, const Order& order) {
-  const Status status = process.volume.member.status();
-  if (status.cluster != order.successor) return false;
-  return process.keepsOrder ||
-         (order.hasLed && !order.mayHaveMetQuorum && status.lastApplied != Index{0});
-}
-
 bool RetirementJudge::retires(const Process& successor, const Process& old) const {
   const SimulatedMember& member = successor.volume.member;
   if (!successor.isUp || successor.volume.lineage.lacksFile) return false;
@@ -42,16 +35,9 @@ bool RetirementJudge::retires(const Process& successor, const Process& old) cons
   if (memberAt(old.roster.members, member.settings.address) == nullptr) return false;
   return std::ranges::any_of(orders_, [&](const Order& it) {
     return it.old.cluster == old.roster.cluster && isPresentMember(it.old, old.roster.self) &&
-           hasOrder(successor, it) && !isOfCopy(it);
+           it.successor == member.status().cluster && it.hasLed &&
+           member.status().lastApplied != Index{0} && !isOfCopy(it) && !it.mayHaveMetQuorum;
   });
-}
-
-// A copy from before the successor's first election looks for the old cluster again. That changes
-// nothing for the processes that have the order by then.
-void RetirementJudge::lookAgain(std::size_t number) {
-  Order& order = orders_[number];
-  for (Process& it : processes_) it.keepsOrder |= it.isUp && hasOrder(it, order);
-  if (std::exchange(order.hasLed, false)) watch(number);
 }
 
 void RetirementJudge::watch(std::size_t number) {
@@ -78,13 +64,7 @@ void RetirementJudge::noteQuorum(Order& order) const {
 void RetirementJudge::started(Volume& volume) {
   SimulatedMember& member = volume.member;
   const auto file = readRosterFile(member.folder).value_or(std::nullopt);
-  const Roster roster = file ? file->roster : Roster();
-  for (std::size_t number = 0; number < orders_.size(); ++number) {
-    const bool looks = roster.cluster == orders_[number].successor && roster.members.size() == 1 &&
-                       !volume.lineage.promises.vote;
-    if (looks) lookAgain(number);
-  }
-  Process& process = processes_.emplace_back(Process{volume, roster});
+  Process& process = processes_.emplace_back(Process{volume, file ? file->roster : Roster()});
   for (Order& order : orders_) noteQuorum(order);
   for (const Process& other : processes_) {
     if (retires(other, process)) process.successor = &other;

@@ -37,17 +37,14 @@ class RetirementJudge {
     const Volume& volume;
     Roster roster;  // at its start
     bool isUp = true;
-    bool keepsOrder = false;  // see lookAgain()
     Time endedAt = Time::max();
     Status last = {};
     const Process* successor = nullptr;  // was up at its start
   };
   void watch(std::size_t number);
-  void lookAgain(std::size_t number);
   void noteQuorum(Order& order) const;
   bool isOrdered(const ClusterKey& cluster) const;
   bool isOfCopy(const Order& order) const;
-  static bool hasOrder(const Process& process, const Order& order);
   bool retires(const Process& successor, const Process& old) const;
 
   Timeline& timeline_;
