@@ -14,7 +14,7 @@ bool asksForVote(const Message& message) {
          std::holds_alternative<RequestVote::Request>(message);
 }
 
-// A pre-vote is for the term after its sender's.
+// For a pre-vote, termOf() gives its sender's term, which is one less.
 Term electionTermOf(const Message& request) {
   const auto* preVote = std::get_if<PreVote::Request>(&request);
   return preVote ? preVote->term : termOf(request);

@@ -123,7 +123,7 @@ void Bootstrapper::watchContacts() {
 // A member whose admission is deferred may know that a candidate runs from an earlier copy.
 bool Bootstrapper::mayVoteIn(Term term) const {
   if (needsFirstLeader() && links_.awaitsDeferredMember()) return false;
-  return !yieldsToLaterTerm() || !links_.hasPeerBeyond(term - 1);
+  return !yieldsToLaterTerm() || !hasPeerBeyond(term - 1);
 }
 
 // An only voter leads in any case: beside another cluster it refuses clients, but a backup needs a
@@ -137,7 +137,14 @@ bool Bootstrapper::needsFirstLeader() const {
 bool Bootstrapper::yieldsToLaterTerm() const {
   return needsFirstLeader() &&
          ticksOfYielding_ / heartbeatsPerTimeout < timeoutsUntilUnresponsive &&
-         links_.hasPeerBeyond(server_.currentTerm);
+         hasPeerBeyond(server_.currentTerm);
+}
+
+// Once the copies have committed entries in the place of a peer's, its election would stop them.
+bool Bootstrapper::hasPeerBeyond(Term term) const {
+  return std::ranges::any_of(links_.firstLogEnds(), [&](const FirstLogEnd& end) {
+    return end.term > term && !commits_.contradict({end.index, end.term});
+  });
 }
 
 // Returns the alarm's sentence, if the wait lasts.

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "node/alarms.h"
+#include "node/identity/known_commits.h"
 #include "node/links/links.h"
 #include "node/words.h"
 
@@ -18,12 +19,13 @@ namespace raft::node {
 class Bootstrapper {
  public:
   Bootstrapper(Host& host, const Settings& settings, Roster& roster, const Server& server,
-               const Links& links, Alarms& alarms)
+               const Links& links, const KnownCommits& commits, Alarms& alarms)
       : host_(host),
         settings_(settings),
         roster_(roster),
         server_(server),
         links_(links),
+        commits_(commits),
         alarms_(alarms) {}
 
   // A tick may give the roster a cluster.
@@ -43,6 +45,7 @@ class Bootstrapper {
   void watchContacts();
   bool needsFirstLeader() const;
   bool yieldsToLaterTerm() const;
+  bool hasPeerBeyond(Term term) const;
   std::string watchOtherQuorum();
   void watchOwnAddress();
   void watchStandbyRefusal();
@@ -53,6 +56,7 @@ class Bootstrapper {
   Roster& roster_;
   const Server& server_;
   const Links& links_;
+  const KnownCommits& commits_;
   Alarms& alarms_;
   std::int64_t ticksWithoutCluster_ = 0;  // in ticks, so that a pause of this member does not count
   std::string unlistedOwner_ = {};        // see Links; it counts until the next time

@@ -23,6 +23,9 @@ class KnownCommits {
   // Call it just before each message of the server leaves.
   void onSend(const Envelope& envelope);
 
+  // Whether a log with that entry has others in the place of these commits.
+  bool contradict(wal::EntryId entry) const { return history_.contradicts(entry); }
+
   // These return false if the sender leads without such an entry. This member must then stop.
   bool accepts(const Message& message) const;
   bool receive(const CommitReport& report);

@@ -123,7 +123,7 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
       link.note(it);
       if (handshake.state() == Handshake::State::Opening) return false;
       if (!handshake.isPeer()) return true;
-      if constexpr (std::same_as<Kind, FirstLogEnd>) link.firstLogTerm = it.term;
+      if constexpr (std::same_as<Kind, FirstLogEnd>) link.firstLogEnd = it;
       if constexpr (std::same_as<Kind, AliveResponse>) onAlive(link, it.requestId);
       if constexpr (std::same_as<Kind, Predecessors>) {
         if (succession_.learn(it)) broadcast(it, retirementProtocol);
@@ -231,10 +231,12 @@ bool Links::carriesRpcsTo(ServerId peer) const {
   return found != links_.end() && found->second.carriesRpcs();
 }
 
-bool Links::hasPeerBeyond(Term term) const {
-  return std::ranges::any_of(links_, [&](const auto& it) {
-    return it.second.handshake.isPeer() && it.second.firstLogTerm > term;
-  });
+std::vector<FirstLogEnd> Links::firstLogEnds() const {
+  std::vector<FirstLogEnd> ends;
+  for (const auto& [id, link] : links_) {
+    if (link.handshake.isPeer() && link.firstLogEnd) ends.push_back(*link.firstLogEnd);
+  }
+  return ends;
 }
 
 ServerSet Links::connected() const {

@@ -104,8 +104,8 @@ class Links {
   // Whether a member's admission was deferred, as after a move, and it is no peer yet. That ends
   // four election timeouts after this member's start, or after the other's last packet as a peer.
   bool awaitsDeferredMember() const;
-  // Whether a peer has had an entry of a later term than this one at its start.
-  bool hasPeerBeyond(Term term) const;
+  // Where the peers' logs ended at their starts, as far as they have said.
+  std::vector<FirstLogEnd> firstLogEnds() const;
   const Contacts& contacts() const { return contacts_; }
   // For a member that is not admitted: the present member that has its address, or 0. Nothing while
   // it is in touch with no cluster that it asks.
@@ -143,8 +143,8 @@ class Links {
     Time lastReceivedAt = {};
     Time lastSentAt = {};
     std::optional<VersionReport> versions = {};
-    std::optional<Term> firstLogTerm = {};  // from the peer's FirstLogEnd
-    bool hasQuorum = false;                 // it has answered a dial with a QuorumNotice
+    std::optional<FirstLogEnd> firstLogEnd = {};
+    bool hasQuorum = false;  // it has answered a dial with a QuorumNotice
     bool asksAsStandby = false;
     std::string standbyRefusal = {};  // the last one that either side has sent
     std::string in = {};              // an incomplete frame
@@ -161,7 +161,7 @@ class Links {
     bool isProbe() const { return handshake.role() == Handshake::Role::Prober; }
     bool isWaiting() const { return handshake.state() == Handshake::State::Waiting; }
     bool isNewcomer() const { return handshake.state() == Handshake::State::Newcomer; }
-    bool carriesRpcs() const { return firstLogTerm || !speaks(historyProtocol); }
+    bool carriesRpcs() const { return firstLogEnd || !speaks(historyProtocol); }
     std::optional<VersionReport> announced() const {
       return speaks(versionedProtocol) ? versions : VersionReport{};
     }

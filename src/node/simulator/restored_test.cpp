@@ -80,6 +80,20 @@ TEST_F(Restored, AKilledMemberKeepsTheCommitsInItsLog) {
   expectThatItStaysOut();
 }
 
+TEST_F(Restored, MembersThatHaveCommittedInPlaceOfTheLostEntriesDoNotYieldToALaterTerm) {
+  beginTerms(3);
+  loseWrites(false);
+  restore();
+  for (int i = 0; i < 30; ++i) ASSERT_TRUE(call(*restored[0], {.value = "new"}));
+  timeline.run(2s);
+  for (SimulatedMember* member : restored) member->crash(Crash::Kill);
+  ahead.settings.electionTimeout *= 2;  // it stands after the others, unless they wait for it
+  ASSERT_TRUE(restored[0]->start() && restored[1]->start() && ahead.start());
+  EXPECT_EQ(call(*restored[1], {.kind = ClientRequest::Kind::Read}), "new");
+  timeline.run(5s);
+  EXPECT_TRUE(restored[0]->isUp() && restored[1]->isUp());
+}
+
 // Both histories compare digests at the same entries.
 TEST_F(Restored, ALocalReadAtAMemberThatIsAheadRaisesNoAlarmOfDivergence) {
   const auto compareOften = [&](SimulatedMember& member, const std::string& value, int writes) {
