@@ -108,9 +108,8 @@ wal::Result<> applyEntries(const Directory& directory, Survivor& survivor, const
       resume(directory, survivor.roster, log, survivor.log.index(), survivor.state, recovery);
   if (!resumed) return std::unexpected(resumed.error());
   if (survivor.state.isDoubtful) return std::unexpected(doubtfulLoad());
-  const bool isReloaded =
-      hasFailedSync(directory, survivor.state.machine()) && !resumed->isStoreInDoubt;
-  const bool isKept = stored == resumed->applied && !isReloaded;
+  survivor.needsNoCopy |= resumed->isRewritten;  // a sync can be trusted again
+  const bool isKept = stored == resumed->applied && !resumed->isRewritten;
   survivor.needsCommit =
       survivor.state.machine().keepsState() && (!isKept || stored.index != survivor.last);
   const bool needsRoom = survivor.needsCommit && !survivor.needsNoCopy;

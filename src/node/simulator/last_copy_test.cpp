@@ -91,6 +91,18 @@ TEST_F(LastCopy, WithoutRoomForACopyTheMemberServesAndKeepsItsLog) {
   EXPECT_TRUE(eventually([&] { return !first.store.isOnlyCached; }));
 }
 
+TEST_F(LastCopy, ARewriteIsSyncedAtOnceSoThatNoStartRepeatsIt) {
+  found({.syncs = true});
+  failSync();
+  for (SimulatedMember& each : cluster.members) each.crash(Crash::Kill);  // so no entry follows
+  ASSERT_TRUE(first.start());
+  timeline.run(1s);
+  ASSERT_EQ(first.store.loads, 1U);
+  first.crash(Crash::Kill);
+  ASSERT_TRUE(first.start());
+  EXPECT_EQ(first.store.loads, 1U);
+}
+
 TEST_F(LastCopy, ARewriteWhoseSnapshotIsLostSavesAnother) {
   first.settings.reserveBytes = 4096;  // lets it watch its files
   found({.syncs = true});

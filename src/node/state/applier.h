@@ -130,6 +130,7 @@ class Applier {
   void sync();
   void watchSync();
   void rewriteStore();
+  void syncRewrite();
   bool hasCurrentCopy() const;
   using SaveJob = std::function<wal::Result<std::uint64_t>()>;
   void runSave(SaveJob job, bool needsMachine, bool isWhole);
@@ -166,6 +167,7 @@ class Applier {
   bool isSaving_ = false;
   bool isNewestWhole_;
   bool isStoreInDoubt_;
+  bool isRewriteUnsynced_;
   bool mayLackStore_ = false;
   bool isWholeWanted_ = false;
   std::string saveProblem_ = {};

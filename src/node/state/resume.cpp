@@ -105,7 +105,7 @@ wal::Result<Resumed> resume(const Directory& directory, const Roster& roster, co
       return std::unexpected(kept.error());
     const auto loaded = readSnapshot(folder, log.baseIndex(), state);
     if (!loaded) return std::unexpected(loaded.error());
-    resumed.isStoreInDoubt = false;
+    resumed.isRewritten = std::exchange(resumed.isStoreInDoubt, false);
   }
   if (*action != Resume) return resumed;
   const Mark stored = state.storedMark();

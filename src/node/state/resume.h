@@ -18,6 +18,7 @@ struct Resumed {
   std::uint64_t logBytes = 0;    // the size of the entries from the snapshot to `applied`
   bool isSnapshotWhole = false;  // false for a bare header
   bool isStoreInDoubt = false;   // a sync has failed, and no load has written the store anew
+  bool isRewritten = false;      // a sync has failed, and a load has done so
   bool isFirstState = false;     // the start must call saveFirstState()
 };
 

@@ -40,15 +40,20 @@ class RecordUnlessDone {
 
 }  // namespace
 
-wal::Result<std::uint64_t> syncStore(wal::Folder& folder, machine::ReplicatedState& state,
-                                     const Mark& mark, std::uint32_t blockBytes) {
+wal::Result<> syncWithoutHeader(wal::Folder& folder, machine::ReplicatedState& state,
+                                const Mark& mark) {
   if (const auto file = folder.create(preparedRecord()); !file)
     return std::unexpected(file.error());
   recordIfThrows(folder, state.machine(), [&] { state.sync(mark); });
   wal::Result<> ended = folder.remove(preparedRecord());  // first, so that nobody publishes it
   if (ended) ended = setMarker(folder, FileKind::StoreFailed, false);
-  if (ended) ended = setMarker(folder, FileKind::StoreMarked);
-  if (!ended) return std::unexpected(ended.error());
+  return ended ? setMarker(folder, FileKind::StoreMarked) : ended;
+}
+
+wal::Result<std::uint64_t> syncStore(wal::Folder& folder, machine::ReplicatedState& state,
+                                     const Mark& mark, std::uint32_t blockBytes) {
+  if (const wal::Result<> synced = syncWithoutHeader(folder, state, mark); !synced)
+    return std::unexpected(synced.error());
   return saveSnapshot(folder, mark.index, blockBytes,
                       [&](SnapshotSink& sink) { state.saveBareHeader(sink); });
 }

@@ -10,8 +10,11 @@
 
 namespace raft::node {
 
-// Syncs the store, and saves a bare header of that mark. Returns its size. An exception from sync()
-// passes. If hasFailedSync(), it requires that load() has written the store anew.
+// Syncs the store, which ends hasFailedSync(). In that case, it requires that load() has written the
+// store anew. An exception from sync() passes.
+wal::Result<> syncWithoutHeader(wal::Folder& folder, machine::ReplicatedState& state,
+                                const Mark& mark);
+// Does that, and saves a bare header of that mark. Returns its size.
 wal::Result<std::uint64_t> syncStore(wal::Folder& folder, machine::ReplicatedState& state,
                                      const Mark& mark, std::uint32_t blockBytes);
 // Runs `write`. If it throws, that counts as a failed sync: a commit or a load may sync, too.
@@ -19,9 +22,9 @@ void recordIfThrows(wal::Folder& folder, const machine::Machine& machine,
                     const std::function<void()>& write);
 // Commits within recordIfThrows().
 void commitStore(wal::Folder& folder, machine::ReplicatedState& state, const Mark& mark);
-// A running syncStore() counts as failed until it succeeds. Any thread may call this.
+// A running sync counts as failed until it succeeds. Any thread may call this.
 void recordHangingSync(wal::Folder& folder);
-// For a start. Removes what a kill within syncStore() has left, and sets FileKind::StoreSpare.
+// For a start. Removes what a kill within a sync has left, and sets FileKind::StoreSpare.
 wal::Result<> prepareForFailedSync(Directory& directory, const machine::Machine& machine);
 // Whether the last sync() has failed, or may have. The store's data may then be in the page cache
 // alone, whatever later syncs say. So only a whole snapshot may replace the log.
