@@ -139,7 +139,8 @@ bool Handover::awaitsBetterSuccessor() const {
          node_.host.now() - stoppingSince_ < node_.settings.electionTimeout;
 }
 
-// A transfer that fails blocks all commands for a while, so the next one waits.
+// A transfer that fails blocks all commands for a while, so the next one waits, unless the last
+// successor's health explains the failure.
 std::optional<ServerId> Handover::takeDueSuccessor(Time now) {
   const Leader& leader = *server_.as<Leader>();
   if (leader.beyond.transfer || own_.isStopping || !server_.configuration.isVoter(server_.id))
@@ -147,9 +148,11 @@ std::optional<ServerId> Handover::takeDueSuccessor(Time now) {
   const bool isUsable = health_.usable().contains(server_.id);
   if (isUsable && !isLeaving(server_.id)) return takePreferred(now);
   const std::optional<ServerId> next = successor();
-  if (!next || now < yieldNotBefore_) return std::nullopt;
+  if (!next || (now < yieldNotBefore_ && health_.usable().contains(yieldedTo_)))
+    return std::nullopt;
   if (!isReady(*next) && (isUsable || leader.of(*next).matchIndex < server_.commitIndex))
     return std::nullopt;
+  yieldedTo_ = *next;
   yieldNotBefore_ = now + timeoutsBetweenHandovers * node_.settings.electionTimeout;
   return next;
 }

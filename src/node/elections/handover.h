@@ -69,6 +69,7 @@ class Handover {
   TransferNotice notice_ = {};
   Time unfitAt_ = node_.host.now();
   Time stoppingSince_ = {};
+  ServerId yieldedTo_ = 0;
   Time yieldNotBefore_ = {};
   // Reports take time, so a peer has caught up if it has the commits of an election timeout ago.
   Index settledCommit_ = 0;

@@ -116,6 +116,30 @@ TEST_F(Health, AFullLeaderHandsOverAndCanBeRemoved) {
   EXPECT_TRUE(cluster.await(leader().remove(full.lastId(), 5s)));
 }
 
+TEST_F(Health, AFullLeaderWhoseSuccessorBreaksTriesAnotherWithoutAPause) {
+  SimulatedMember& full = joiner();
+  SimulatedMember& breaking = joiner();
+  full.settings.priority = 2;
+  breaking.settings.priority = 1;
+  full.settings.electionTimeout = 1s;  // so the pause would take ten seconds
+  for (SimulatedMember* member : {&full, &breaking}) {
+    enlarge(*member);
+    ASSERT_TRUE(member->start() && votes(*member));
+  }
+  const auto leads = [&] { return full.status().role == RoleName::Leader; };
+  ASSERT_TRUE(timeline.runUntil(leads, 60s));
+  timeline.run(5s);
+  full.folder.setCapacity(full.folder.usedBytes());
+  const auto hasYielded = [&] {
+    const auto alarms = full.status().alarms;
+    if (std::ranges::count(alarms, Error::Code::DiskFull, &Alarm::code) != 0)
+      breaking.folder.failNextSync();
+    return !leads();
+  };
+  EXPECT_TRUE(timeline.runUntil(hasYielded, 8s));
+  EXPECT_EQ(breaking.status().problemCode, Error::Code::CannotWrite);
+}
+
 TEST_F(Health, MembersStayUsableIfAllAreFullAndOneWithRoomCanJoin) {
   for (SimulatedMember& member : cluster.members) fill(member);
   const Status status = leader().status();
