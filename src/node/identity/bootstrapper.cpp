@@ -140,7 +140,7 @@ bool Bootstrapper::yieldsToLaterTerm() const {
          hasPeerBeyond(server_.currentTerm);
 }
 
-// Once the copies have committed entries in the place of a peer's, its election would stop them.
+// If a commit of this member contradicts the peer's last entry, the peer's election would stop it.
 bool Bootstrapper::hasPeerBeyond(Term term) const {
   return std::ranges::any_of(links_.firstLogEnds(), [&](const FirstLogEnd& end) {
     return end.term > term && !commits_.contradict({end.index, end.term});

@@ -108,7 +108,6 @@ wal::Result<> applyEntries(const Directory& directory, Survivor& survivor, const
       resume(directory, survivor.roster, log, survivor.log.index(), survivor.state, recovery);
   if (!resumed) return std::unexpected(resumed.error());
   if (survivor.state.isDoubtful) return std::unexpected(doubtfulLoad());
-  survivor.needsNoCopy |= resumed->isRewritten;  // a sync can be trusted again
   const bool isKept = stored == resumed->applied && !resumed->isRewritten;
   survivor.needsCommit =
       survivor.state.machine().keepsState() && (!isKept || stored.index != survivor.last);

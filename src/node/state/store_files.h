@@ -10,8 +10,8 @@
 
 namespace raft::node {
 
-// Syncs the store, which ends hasFailedSync(). In that case, it requires that load() has written the
-// store anew. An exception from sync() passes.
+// Syncs the store, and removes the record of a failed sync. If hasFailedSync(), load() must have
+// written the store anew. An exception from sync() passes.
 wal::Result<> syncWithoutHeader(wal::Folder& folder, machine::ReplicatedState& state,
                                 const Mark& mark);
 // Does that, and saves a bare header of that mark. Returns its size.
