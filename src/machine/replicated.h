@@ -87,6 +87,10 @@ class ReplicatedState {
   bool isDoubtful = false;
   // Whether no snapshot has shown yet that the machine's save() can give bytes.
   bool mayBeStub = true;
+  // Whether the cluster is known to have begun with a new object, and not with recovered data.
+  bool hasBegunAsNew = false;
+  // Whether the machine is known to have had no command since.
+  bool isUntouched() const;
 
   // For a machine that keepsState().
   Mark storedMark() const;

@@ -152,6 +152,29 @@ TEST(TimeStamp, InAStateOfAFixedSizeEndsSnapshotsOnlyIfTheLoadHasFailed) {
   EXPECT_EQ(shown(Replica<StampedCounter>::restore(cluster.options[1], backup)), "ok");
 }
 
+TEST(TimeStamp, InAStateThatNoCommandHasChangedEndsNoSnapshots) {
+  StampedCounter::fails = false;
+  Cluster<StampedCounter> cluster(1);
+  ASSERT_TRUE(cluster.start(0).read([](const StampedCounter& it) { return it.count; }));
+  ASSERT_GT(cluster[0].snapshot().value_or(0), Index{0});
+  ASSERT_TRUE(cluster.start(0).propose("a"));
+  EXPECT_EQ(shown(cluster[0].snapshot()), "ok");
+}
+
+// Its snapshot has no trace of a command either.
+TEST(TimeStamp, AFailedLoadOfARecoveredStateEndsSnapshots) {
+  StampedCounter::fails = false;
+  Cluster<StampedCounter> cluster(1);
+  ASSERT_TRUE(cluster.start(0).propose("a"));
+  cluster[0].stop();
+  ASSERT_EQ(shown(Replica<StampedCounter>::recover(cluster.options[0].data)), "ok");
+  StampedCounter::fails = true;
+  ASSERT_TRUE(cluster.start(0).propose("a"));
+  EXPECT_FALSE(cluster[0].snapshot());
+  StampedCounter::fails = false;
+  EXPECT_EQ(shown(cluster.start(0).propose("a")), "3");
+}
+
 struct Viewing : Journal {
   std::string_view load(std::string_view bytes) { return fails ? bytes : *text = bytes; }
   static inline bool fails = false;

@@ -37,6 +37,7 @@ wal::Result<> copyBlocks(wal::BlockReader& reader, SnapshotSink& sink) {
 // never in a new object.
 wal::Result<bool> takesStoredByte(wal::BlockReader& reader, const LoadCalls& calls) {
   if (savedBy(calls).size() != reader.size()) return false;
+  if (calls.isUntouched()) return true;  // there is no such byte, and nothing to lose
   StringSink stored;
   if (const auto read = copyBlocks(reader, stored); !read) return std::unexpected(read.error());
   std::vector<bool> isTaken(stored.bytes.size(), true);

@@ -12,6 +12,8 @@ struct LoadCalls {
   machine::Machine::Frozen save;
   std::function<bool(SnapshotSource&)> load;
   std::function<void()> dropState;
+  // Whether the loaded bytes are known to be those of a new object.
+  std::function<bool()> isUntouched = [] { return false; };
 };
 
 // Call it after `load` has accepted `source`, which had the bytes of `reader`. It may load them

@@ -92,6 +92,7 @@ wal::Result<Resumed> resume(const Directory& directory, const Roster& roster, co
   wal::Folder& folder = directory.folder();
   Resumed resumed{markOf(roster, log.baseIndex(), log.baseTerm())};
   resumed.isStoreInDoubt = hasFailedSync(directory, state.machine());
+  state.hasBegunAsNew = roster.cluster != 0 && !isRecoveredCluster(roster.cluster);
   const auto action =
       decide(folder, factsOf(directory, roster, log, state, occasion), state, occasion, resumed);
   if (!action) return std::unexpected(action.error());

@@ -93,7 +93,7 @@ wal::Result<bool> loadPart(wal::Folder& folder, wal::BlockReader& reader,
   if (state.machine().keepsState()) return loadStore(folder, reader, state);
   const LoadCalls calls{[&](SnapshotSink& sink) { state.save(sink); },
                         [&](SnapshotSource& source) { return state.load(source); },
-                        [&] { state.resetMachine(); }};
+                        [&] { state.resetMachine(); }, [&] { return state.isUntouched(); }};
   wal::Result<bool> hasWorked = true;
   const wal::Result<bool> isLoaded = loadBlocks(reader, [&](SnapshotSource& source) {
     return calls.load(source) && (hasWorked = hasLoadWorked(source, reader, calls)).has_value();
