@@ -129,6 +129,12 @@ TEST_F(LastCopy, OtherDataIsRefusedButNotTheFirstState) {
   EXPECT_TRUE(write(first));
 }
 
+TEST_F(LastCopy, OtherDataIsAlsoRefusedWithoutTheRecordOfTheFirstState) {
+  found({.commits = {{.firstState = 1000}}});
+  first.folder.erase(Directory::list(first.folder).value().namesOf(FileKind::StoreFirst).at(0));
+  EXPECT_THAT(startWith({.firstState = 2000}), HasSubstr("has data of its own"));
+}
+
 TEST_F(LastCopy, ALoadThatAnEarlierReleaseLeftInterruptedStarts) {
   found({.commits = {{.firstState = 1000}}});
   Contents loaded = first.store.commits.back();
