@@ -166,7 +166,8 @@ std::string say(const StateDiverged& it) {
   }
   return words(difference, "Such a member serves no client, and steps down. Check that it runs ",
                "the right program. Then remove it, and let it join with an empty directory (",
-               it.manual, ", \"Replace a member\").");
+               it.manual, ", \"Replace a member\"). Keep the old one: if the others run from ",
+               "earlier copies, it may have the last copy of acknowledged writes.");
 }
 std::string say(const StatesAgree&) { return "No connected member differs from this one now."; }
 std::string say(const VersionRaised& it) {

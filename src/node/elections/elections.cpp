@@ -51,7 +51,7 @@ void Elections::standIfDue(Time now) {
   if (heldTimeoutNow_ && !log_.isTestingDisk()) {
     const Envelope held = std::move(*heldTimeoutNow_);
     heldTimeoutNow_.reset();
-    if (now < heldUntil_ && mayReceive(held.message)) step_(held);
+    if (now < heldUntil_ && mayReceive(held)) step_(held);
   }
   if (now >= timerDueAt()) step_(Timeout{});
 }
@@ -70,16 +70,20 @@ void Elections::tick(Time now, Duration syncTime) {
 
 // The others may need a diverged member's vote, and lack entries of its log. That log is right,
 // so as a last resort the member wins an election, passes the entries on, and withdraws.
-bool Elections::maySend(const Message& message) const {
-  return !asksForVote(message) || !detector_.hasDiverged() ||
+bool Elections::maySend(const Envelope& envelope) const {
+  if (!asksForVote(envelope.message)) return true;
+  if (identity_.bootstrapper.leavesOut(envelope.to)) return false;
+  return !detector_.hasDiverged() ||
          host_.now() - hadLeaderAt_ >= timeoutsUntilDivergedStands * settings_.electionTimeout;
 }
 
 // In a term that it cannot store, a member would follow no leader, and serve not even a backup.
-bool Elections::mayReceive(const Message& message) const {
+bool Elections::mayReceive(const Envelope& envelope) const {
+  const Message& message = envelope.message;
   if (lease.forbids(message)) return false;
-  if (asksForVote(message) && !identity_.bootstrapper.mayVoteIn(electionTermOf(message)))
-    return false;
+  const Bootstrapper& first = identity_.bootstrapper;
+  if (asksForVote(message))
+    return first.mayVoteIn(electionTermOf(message)) && !first.leavesOut(envelope.from);
   return !std::holds_alternative<TimeoutNow::Request>(message) ||
          (log_.problem().empty() && !detector_.hasDiverged());
 }

@@ -30,8 +30,8 @@ class Elections {
   void tick(Time now, Duration syncTime);
   Time deadline() const { return std::min(timerDueAt(), crashes_.deadline()); }
 
-  bool maySend(const Message& message) const;
-  bool mayReceive(const Message& message) const;
+  bool maySend(const Envelope& envelope) const;
+  bool mayReceive(const Envelope& envelope) const;
   // Gives the server a message that it may receive, unless this member stands back. A TimeoutNow
   // may first wait for a test of the disk.
   void deliver(Envelope envelope);

@@ -100,7 +100,9 @@ void Bootstrapper::watchContacts() {
     standNotBefore_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
   const bool hasWaited = contacts.hasTriedAll() && host_.now() >= standNotBefore_;
   hasHadLeader_ |= server_.leader().has_value();
-  if (yieldsToLaterTerm() && !links_.awaitsDeferredMember()) ++ticksOfYielding_;
+  if (comparesPeers() && (hasPeerBeyond(server_.currentTerm) || hasRival()) &&
+      !links_.awaitsDeferredMember())
+    ++ticksBesideOtherLog_;
   const std::string besideQuorum = watchOtherQuorum();
   mayStand_ = (hasWaited || !(isEmptyFounder || contacts.yieldsToOthers())) &&
               !links_.isLookingForOldCluster() && ticksBesideQuorum_ == 0;
@@ -123,7 +125,7 @@ void Bootstrapper::watchContacts() {
 // A member whose admission is deferred may know that a candidate runs from an earlier copy.
 bool Bootstrapper::mayVoteIn(Term term) const {
   if (needsFirstLeader() && links_.awaitsDeferredMember()) return false;
-  return !yieldsToLaterTerm() || !hasPeerBeyond(term - 1);
+  return !comparesPeers() || !hasPeerBeyond(std::max(term - 1, server_.currentTerm));
 }
 
 // An only voter leads in any case: beside another cluster it refuses clients, but a backup needs a
@@ -132,19 +134,24 @@ bool Bootstrapper::needsFirstLeader() const {
   return !hasHadLeader_ && server_.configuration.allVoters().size() > 1;
 }
 
-// Earlier copies of a majority would use a term again, and terms would then hide that the logs
-// differ. So the peer that has seen that term gets time to stand first. It may be unable to.
-bool Bootstrapper::yieldsToLaterTerm() const {
+// The peers' logs steer the first election only for a while, since the better one may be unable to
+// win.
+bool Bootstrapper::comparesPeers() const {
   return needsFirstLeader() &&
-         ticksOfYielding_ / heartbeatsPerTimeout < timeoutsUntilUnresponsive &&
-         hasPeerBeyond(server_.currentTerm);
+         ticksBesideOtherLog_ / heartbeatsPerTimeout < timeoutsUntilUnresponsive;
 }
 
-// If a commit of this member contradicts the peer's last entry, the peer's election would stop it.
+// Earlier copies of a majority would use a term again, and terms would then hide that the logs
+// differ. So the peer that has seen that term gets time to stand first.
 bool Bootstrapper::hasPeerBeyond(Term term) const {
-  return std::ranges::any_of(links_.firstLogEnds(), [&](const FirstLogEnd& end) {
-    return end.term > term && !commits_.contradict({end.index, end.term});
+  return std::ranges::any_of(links_.firstLogEnds(), [&](const auto& it) {
+    return it.second.term > term && !history_.isRival(it.first);
   });
+}
+
+// A leader stops its rivals. So a history that has a majority of its own gets time to elect one.
+bool Bootstrapper::hasRival() const {
+  return !those(links_.connected(), [this](ServerId id) { return history_.isRival(id); }).empty();
 }
 
 // Returns the alarm's sentence, if the wait lasts.

@@ -52,8 +52,11 @@ bool KnownCommits::accepts(const Message& message) const {
 bool KnownCommits::receive(const CommitReport& report) {
   if (report.term < server_.currentTerm) return true;
   leadersReport_ = report;
-  return std::ranges::none_of(report.entries,
-                              [&](wal::EntryId it) { return history_.contradicts(it); });
+  return !contradict(report.entries);
+}
+
+bool KnownCommits::contradict(const std::vector<wal::EntryId>& entries) const {
+  return std::ranges::any_of(entries, [&](wal::EntryId it) { return history_.contradicts(it); });
 }
 
 }  // namespace raft::node

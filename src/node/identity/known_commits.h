@@ -7,6 +7,7 @@
 #pragma once
 #include <map>
 #include <tuple>
+#include <vector>
 
 #include "node/links/links.h"
 #include "node/storage/log_queue.h"
@@ -23,8 +24,9 @@ class KnownCommits {
   // Call it just before each message of the server leaves.
   void onSend(const Envelope& envelope);
 
-  // Whether a log with that entry has others in the place of these commits.
-  bool contradict(wal::EntryId entry) const { return history_.contradicts(entry); }
+  CommitTerms terms() const { return {history_.entries()}; }
+  // Whether a log with these entries has others in the place of these commits.
+  bool contradict(const std::vector<wal::EntryId>& entries) const;
 
   // These return false if the sender leads without such an entry. This member must then stop.
   bool accepts(const Message& message) const;

@@ -110,7 +110,7 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
 bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
   Decoded<Envelope> envelope = decodeEnvelope(rpc.envelope);
   if (!envelope || envelope->from != from) return false;
-  if (!guard_.admits(link, *envelope) || !elections_.mayReceive(envelope->message)) return true;
+  if (!guard_.admits(link, *envelope) || !elections_.mayReceive(*envelope)) return true;
   if (const auto* install = std::get_if<InstallSnapshot::Request>(&envelope->message)) {
     if (install->offset != 0 || !install->done || !install->data.bytes().empty()) return false;
     if (storage_.mustFetch(*install)) {

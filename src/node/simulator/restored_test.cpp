@@ -2,6 +2,7 @@
 #include <array>
 #include <memory>
 #include <optional>
+#include <tuple>
 
 #include "node/members/stored.h"
 #include "node/simulator/members_fixture.h"
@@ -48,6 +49,11 @@ class Restored : public Members {
     for (SimulatedMember* member : restored) ASSERT_TRUE(member->start());
     ASSERT_TRUE(call(*restored[0], {.value = "new"}));
   }
+  void restartRestored() {
+    timeline.run(2s);
+    for (SimulatedMember* member : restored) member->crash(Crash::Kill);
+    ASSERT_TRUE(restored[0]->start() && restored[1]->start());
+  }
   void expectThatItStaysOut() {
     const Term term = restored[0]->status().term;
     const Index snapshot = ahead.status().snapshotIndex;
@@ -60,6 +66,14 @@ class Restored : public Members {
     EXPECT_FALSE(ahead.start());
     EXPECT_EQ(call(*restored[1], {.kind = ClientRequest::Kind::Read}), "new");
     EXPECT_EQ(restored[0]->status().term, term);
+  }
+  // For a cluster that has no leader yet.
+  void expectThatItStops() {
+    ASSERT_TRUE(ahead.start());
+    timeline.run(5s);
+    ASSERT_TRUE(restored[0]->isUp() && restored[1]->isUp());
+    EXPECT_EQ(call(*restored[1], {.kind = ClientRequest::Kind::Read}), "new");
+    EXPECT_THAT(ahead.status().problem, HasSubstr("ahead of the cluster"));
   }
 
   SimulatedMember& ahead = cluster.members[2];
@@ -80,18 +94,71 @@ TEST_F(Restored, AKilledMemberKeepsTheCommitsInItsLog) {
   expectThatItStaysOut();
 }
 
-TEST_F(Restored, MembersThatHaveCommittedInPlaceOfTheLostEntriesDoNotYieldToALaterTerm) {
+// The restored members' log is shorter or longer than the third one's, which has an election
+// timeout of so many per cent of theirs. The last parameter shifts the random numbers.
+class AllRestart : public Restored,
+                   public testing::WithParamInterface<std::tuple<int, int, int>> {};
+
+TEST_P(AllRestart, AMajorityWithOtherCommitsDoesNotYieldToALaterTerm) {
+  const auto [writes, percent, draws] = GetParam();
+  for (int i = 0; i < draws; ++i) timeline.random.next();
+  cluster.network.mayDropDials = false;
   beginTerms(3);
   loseWrites(false);
   restore();
+  for (int i = 0; i < writes; ++i) ASSERT_TRUE(call(*restored[0], {.value = "new"}));
+  restartRestored();
+  ahead.settings.electionTimeout = ahead.settings.electionTimeout * percent / 100;
+  expectThatItStops();
+}
+
+INSTANTIATE_TEST_SUITE_P(Draws, AllRestart,
+                         testing::Combine(testing::Values(1, 30), testing::Values(50, 100, 200),
+                                          testing::Range(0, 3)));
+
+// Both histories have entries of the second term, and the terms show no difference.
+class ReusedTerm : public Restored {
+ protected:
+  void SetUp() override {
+    Restored::SetUp();
+    cluster.network.mayDropDials = false;
+    for (SimulatedMember* member : {restored[0], restored[1], &ahead})
+      member->settings.snapshotAfterBytes = 1U << 20U;
+    for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
+    for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
+    ASSERT_TRUE(write(ahead, "lost"));
+    reused = ahead.status().term;
+  }
+
+  Term reused = 0;
+};
+
+TEST_F(ReusedTerm, AMemberWithOtherCommandsOfAPastTermStops) {
+  loseWrites(false);
+  restore();
+  ASSERT_EQ(restored[0]->status().term, reused);
   for (int i = 0; i < 30; ++i) ASSERT_TRUE(call(*restored[0], {.value = "new"}));
-  timeline.run(2s);
-  for (SimulatedMember* member : restored) member->crash(Crash::Kill);
-  ahead.settings.electionTimeout *= 2;  // it stands after the others, unless they wait for it
-  ASSERT_TRUE(restored[0]->start() && restored[1]->start() && ahead.start());
-  EXPECT_EQ(call(*restored[1], {.kind = ClientRequest::Kind::Read}), "new");
-  timeline.run(5s);
-  EXPECT_TRUE(restored[0]->isUp() && restored[1]->isUp());
+  restartRestored();
+  ASSERT_TRUE(call(*restored[0], {.value = "new"}));
+  expectThatItStaysOut();
+}
+
+TEST_F(ReusedTerm, ItAlsoStopsIfTheLeaderIsElectedAfterItsStart) {
+  loseWrites(false);
+  restore();
+  for (int i = 0; i < 30; ++i) ASSERT_TRUE(call(*restored[0], {.value = "new"}));
+  restartRestored();
+  expectThatItStops();
+}
+
+TEST_F(ReusedTerm, AMajorityWithFewerCommandsDoesNotYieldToALaterTerm) {
+  for (int i = 0; i < 30; ++i) ASSERT_TRUE(write(ahead, "lost"));
+  beginTerms(2);
+  loseWrites(false);
+  restore();
+  ASSERT_EQ(restored[0]->status().term, reused);
+  restartRestored();
+  expectThatItStops();
 }
 
 // Both histories compare digests at the same entries.
