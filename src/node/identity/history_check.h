@@ -6,15 +6,10 @@
 // - It is of the leader's own term, the leader has not sent it to that member, and the member has
 //   met no later leader that could have.
 // - Only a later leader could have sent it, and yet a majority still confirms this one.
-//
-// New peers also compare the terms of their commits, and the last command that both logs have in
-// memory. If those differ, they are rivals: the election of either would stop the other.
 #pragma once
 #include <functional>
 #include <map>
-#include <optional>
 
-#include "node/identity/known_commits.h"
 #include "node/links/links.h"
 #include "node/node.h"
 
@@ -24,21 +19,14 @@ class HistoryCheck {
  public:
   using Read = std::function<void(Callback<>)>;
 
-  HistoryCheck(const Server& server, Links& links, const KnownCommits& commits,
-               const Persistent& atStart, Read read)
+  HistoryCheck(const Server& server, Links& links, const Persistent& atStart, Read read)
       : server_(server),
         links_(links),
-        commits_(commits),
         firstLogEnd_{atStart.log.lastIndex(), atStart.log.lastTerm(), atStart.currentTerm},
         read_(std::move(read)) {}
 
   const FirstLogEnd& firstLogEnd() const { return firstLogEnd_; }
   void receive(ServerId from, const FirstLogEnd& end);
-  void receive(ServerId from, const CommitTerms& terms);
-  // Returns false if the sender leads with another entry. This member must then stop.
-  bool receive(ServerId from, const EntryHash& theirs);
-  // Whether that peer has proved to be of another history, since it has last connected.
-  bool isRival(ServerId id) const;
   // Call it for each message of the server. A member that is ahead gets none from the leader.
   bool maySend(const Envelope& envelope);
   void tick();
@@ -51,17 +39,13 @@ class HistoryCheck {
     FirstLogEnd end = {};
     Term sentInTerm = 0;  // when this member last sent to it as a leader
     Index sentUpTo = 0;   // the end of this member's log then
-    bool isRival = false;
   };
 
   bool hasUnsentEntry(const Peer& peer) const;
   void stopIfProved(ServerId id, const Peer& peer);
-  std::optional<std::uint64_t> hashOfCommand(Index index) const;
-  void sendEntryHash(ServerId id, const Peer& peer);
 
   const Server& server_;
   Links& links_;
-  const KnownCommits& commits_;
   FirstLogEnd firstLogEnd_;
   Read read_;
   std::map<ServerId, Peer> peers_ = {};

@@ -7,8 +7,8 @@ namespace raft::node {
 IdentityGuard::IdentityGuard(const NodeParts& parts, const Persistent& atStart,
                              const std::vector<MemberRecord>& table, HistoryCheck::Read read)
     : identity(parts),
-      history(parts.server, parts.links, commits_, atStart, std::move(read)),
-      bootstrapper(parts.host, parts.settings, parts.roster, parts.server, parts.links, history,
+      history(parts.server, parts.links, atStart, std::move(read)),
+      bootstrapper(parts.host, parts.settings, parts.roster, parts.server, parts.links, commits_,
                    parts.alarms),
       node_(parts),
       table_(table) {}

@@ -33,10 +33,8 @@ class IdentityGuard {
       closeIf(identity.receive(from, it));
     } else if constexpr (std::same_as<Kind, FirstStore>) {
       founders_.receive(from, it);
-    } else if constexpr (std::same_as<Kind, FirstLogEnd> || std::same_as<Kind, CommitTerms>) {
+    } else if constexpr (std::same_as<Kind, FirstLogEnd>) {
       history.receive(from, it);
-    } else if constexpr (std::same_as<Kind, EntryHash>) {
-      if (!history.receive(from, it)) closeAsAheadOf(from);
     } else if constexpr (std::same_as<Kind, CommitReport>) {
       if (!commits_.receive(it)) closeAsAheadOf(from);
     }
@@ -45,7 +43,6 @@ class IdentityGuard {
   void onStep(const Effects& effects) { commits_.onStep(effects); }
   // Sends what a peer must know before that message.
   void beforeSend(const Envelope& envelope);
-  CommitTerms commitTerms() const { return commits_.terms(); }
   void tellFirstStore() { founders_.tick(); }
 
   // These also keep the member file, bound reads, and create the cluster.

@@ -231,10 +231,10 @@ bool Links::carriesRpcsTo(ServerId peer) const {
   return found != links_.end() && found->second.carriesRpcs();
 }
 
-std::map<ServerId, FirstLogEnd> Links::firstLogEnds() const {
-  std::map<ServerId, FirstLogEnd> ends;
+std::vector<FirstLogEnd> Links::firstLogEnds() const {
+  std::vector<FirstLogEnd> ends;
   for (const auto& [id, link] : links_) {
-    if (link.handshake.isPeer() && link.firstLogEnd) ends[link.peer().id] = *link.firstLogEnd;
+    if (link.handshake.isPeer() && link.firstLogEnd) ends.push_back(*link.firstLogEnd);
   }
   return ends;
 }

@@ -31,7 +31,6 @@ class Links {
 
   struct Callbacks {
     std::function<Watermarks()> watermarks;
-    std::function<CommitTerms()> commitTerms;
     std::function<FirstLogEnd()> firstLogEnd;
     // A second process has claimed to be that member, from that address, while the first answered.
     std::function<void(const MemberRecord&)> duplicateFound;
@@ -106,7 +105,7 @@ class Links {
   // four election timeouts after this member's start, or after the other's last packet as a peer.
   bool awaitsDeferredMember() const;
   // Where the peers' logs ended at their starts, as far as they have said.
-  std::map<ServerId, FirstLogEnd> firstLogEnds() const;
+  std::vector<FirstLogEnd> firstLogEnds() const;
   const Contacts& contacts() const { return contacts_; }
   // For a member that is not admitted: the present member that has its address, or 0. Nothing while
   // it is in touch with no cluster that it asks.

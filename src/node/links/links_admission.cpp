@@ -125,7 +125,6 @@ void Links::onNewPeer(LinkId id, Link& link) {
   if (used == links_.end() || used->second.lastReceivedAt <= link.lastReceivedAt)
     sendLinks_[peer.id] = id;
   if (link.speaks(identityProtocol)) send(id, callbacks_.watermarks());
-  if (link.speaks(rivalsProtocol)) send(id, callbacks_.commitTerms());
   if (link.speaks(historyProtocol)) send(id, callbacks_.firstLogEnd());
   if (link.speaks(retirementProtocol) && !succession_.predecessors().members.empty())
     send(id, succession_.predecessors());

@@ -67,7 +67,6 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
                         durable_.votedFor.has_value()),
              settings_, roster_, recovered.state.machine().knownVersion(), random_.next(),
              {.watermarks = [this] { return guard_.identity.watermarks(); },
-              .commitTerms = [this] { return guard_.commitTerms(); },
               .firstLogEnd = [this] { return guard_.history.firstLogEnd(); },
               .duplicateFound =
                   [this](const MemberRecord& it) { guard_.identity.onDuplicateFound(it); },
@@ -145,7 +144,7 @@ void RunningNode::dispatchEffects() {
   while (const std::optional<Envelope> held = log_.takeReleased()) send(*held);
   readQuorum_.onStep();
   for (const Send& each : effects_.send) {
-    if (!elections_.maySend(each.envelope)) continue;
+    if (!elections_.maySend(each.envelope.message)) continue;
     if (!guard_.history.maySend(each.envelope)) continue;
     if (log_.holdUntilDurable(each) || readQuorum_.hold(each.envelope)) continue;
     send(each.envelope);

@@ -24,8 +24,10 @@ std::vector<std::string> Network::lookUp(const std::string& address) const {
   return {ips.size() > 1 && staleNames.contains(address) ? ips[ips.size() - 2] : ips.back()};
 }
 
-void Network::afterDelay(std::function<void()> event) {
-  oneWayDelay == 0s ? event() : timeline_.after(oneWayDelay, std::move(event));
+void Network::afterDelay(End from, std::function<void()> event) {
+  const Duration delay =
+      oneWayDelay + distance[from.own().number] + distance[from.other().own().number];
+  delay == 0s ? event() : timeline_.after(delay, std::move(event));
 }
 
 void Network::leave(Endpoint& endpoint, bool isSilent) {
@@ -36,7 +38,7 @@ void Network::leave(Endpoint& endpoint, bool isSilent) {
   }
   for (const End each : ownEnds) {
     forget(each);
-    afterDelay([this, each, isSilent] {
+    afterDelay(each, [this, each, isSilent] {
       end(each.other(), isSilent ? CloseNotice::OnSend : CloseNotice::Immediate);
     });
   }
@@ -89,7 +91,7 @@ void Network::send(Endpoint& from, LinkId link, std::string_view bytes) {
   if (own.own().closeNotice == CloseNotice::OnSend && timeline_.oneIn(4))
     end(own, CloseNotice::Immediate);
   if (own.own().closeNotice != CloseNotice::None) return;
-  afterDelay([this, own, bytes = std::string(bytes)] { enqueue(own.other(), bytes); });
+  afterDelay(own, [this, own, bytes = std::string(bytes)] { enqueue(own.other(), bytes); });
 }
 
 void Network::enqueue(End to, std::string_view bytes) {
@@ -108,7 +110,7 @@ void Network::close(Endpoint& from, LinkId link) {
   if (found == open_.end()) return;
   const End own = found->second;
   forget(own);
-  afterDelay([this, other = own.other()] {
+  afterDelay(own, [this, other = own.other()] {
     if (other.own().closeNotice == CloseNotice::None) end(other, CloseNotice::Immediate);
   });
 }

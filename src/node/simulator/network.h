@@ -63,9 +63,10 @@ class Network {
   std::uint64_t bytesPerSecond = 0;
   // Each byte, close and refusal is so long on its way. Do not change it while any is.
   Duration oneWayDelay = {};
-  Duration lookupTime = {};                 // per name
-  std::set<std::string> staleNames = {};    // addresses whose name has their previous IP
-  std::set<std::string> unknownNames = {};  // addresses whose name does not resolve
+  std::map<std::uint32_t, Duration> distance = {};  // adds to that, for a member. Only raise it.
+  Duration lookupTime = {};                         // per name
+  std::set<std::string> staleNames = {};            // addresses whose name has their previous IP
+  std::set<std::string> unknownNames = {};          // addresses whose name does not resolve
 
  private:
   enum class CloseNotice : std::uint8_t { None, Immediate, OnSend, Never };
@@ -93,7 +94,7 @@ class Network {
   };
 
   void connect(Connection& connection);
-  void afterDelay(std::function<void()> event);
+  void afterDelay(End from, std::function<void()> event);
   void enqueue(End to, std::string_view bytes);
   void schedule(End to);
   Time transmit(End to, Time start, Duration delay);

@@ -21,7 +21,7 @@ class Regions : public Members {
     ASSERT_TRUE(member.start());
   }
   void moveThirdAway() {
-    cluster.network.extraLatency[third.number()] = 100ms;
+    cluster.network.distance[third.number()] = 50ms;
     ASSERT_TRUE(cluster.await(first.transfer(first.lastId(), 5s)));
     timeline.run(2s);
   }
