@@ -81,9 +81,10 @@ bool Elections::maySend(const Envelope& envelope) const {
 bool Elections::mayReceive(const Envelope& envelope) const {
   const Message& message = envelope.message;
   if (lease.forbids(message)) return false;
-  const Bootstrapper& first = identity_.bootstrapper;
+  const Bootstrapper& bootstrapper = identity_.bootstrapper;
   if (asksForVote(message))
-    return first.mayVoteIn(electionTermOf(message)) && !first.leavesOut(envelope.from);
+    return bootstrapper.mayVoteIn(electionTermOf(message)) &&
+           !bootstrapper.leavesOut(envelope.from);
   return !std::holds_alternative<TimeoutNow::Request>(message) ||
          (log_.problem().empty() && !detector_.hasDiverged());
 }

@@ -100,7 +100,8 @@ void Bootstrapper::watchContacts() {
     standNotBefore_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
   const bool hasWaited = contacts.hasTriedAll() && host_.now() >= standNotBefore_;
   hasHadLeader_ |= server_.leader().has_value();
-  if (comparesPeers() && (hasPeerBeyond(server_.currentTerm) || hasRival()) &&
+  if (comparesPeers() &&
+      (histories_.isAnyBeyond(server_.currentTerm) || !histories_.others().empty()) &&
       !links_.awaitsDeferredMember())
     ++ticksBesideOtherLog_;
   const std::string besideQuorum = watchOtherQuorum();
@@ -125,7 +126,14 @@ void Bootstrapper::watchContacts() {
 // A member whose admission is deferred may know that a candidate runs from an earlier copy.
 bool Bootstrapper::mayVoteIn(Term term) const {
   if (needsFirstLeader() && links_.awaitsDeferredMember()) return false;
-  return !comparesPeers() || !hasPeerBeyond(std::max(term - 1, server_.currentTerm));
+  // Earlier copies of a majority would use a term again, and terms would then hide that the logs
+  // differ. So the peer that has seen that term gets time to stand first.
+  return !comparesPeers() || !histories_.isAnyBeyond(std::max(term - 1, server_.currentTerm));
+}
+
+// A leader stops the members of other histories. So one that has its own majority gets time to win.
+bool Bootstrapper::leavesOut(ServerId peer) const {
+  return comparesPeers() && histories_.others().contains(peer);
 }
 
 // An only voter leads in any case: beside another cluster it refuses clients, but a backup needs a
@@ -139,19 +147,6 @@ bool Bootstrapper::needsFirstLeader() const {
 bool Bootstrapper::comparesPeers() const {
   return needsFirstLeader() &&
          ticksBesideOtherLog_ / heartbeatsPerTimeout < timeoutsUntilUnresponsive;
-}
-
-// Earlier copies of a majority would use a term again, and terms would then hide that the logs
-// differ. So the peer that has seen that term gets time to stand first.
-bool Bootstrapper::hasPeerBeyond(Term term) const {
-  return std::ranges::any_of(links_.firstLogEnds(), [&](const auto& it) {
-    return it.second.term > term && !history_.isRival(it.first);
-  });
-}
-
-// A leader stops its rivals. So a history that has a majority of its own gets time to elect one.
-bool Bootstrapper::hasRival() const {
-  return !those(links_.connected(), [this](ServerId id) { return history_.isRival(id); }).empty();
 }
 
 // Returns the alarm's sentence, if the wait lasts.

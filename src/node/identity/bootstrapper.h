@@ -10,7 +10,7 @@
 #include <string>
 
 #include "node/alarms.h"
-#include "node/identity/history_check.h"
+#include "node/identity/peer_histories.h"
 #include "node/links/links.h"
 #include "node/words.h"
 
@@ -19,13 +19,13 @@ namespace raft::node {
 class Bootstrapper {
  public:
   Bootstrapper(Host& host, const Settings& settings, Roster& roster, const Server& server,
-               const Links& links, const HistoryCheck& history, Alarms& alarms)
+               const Links& links, const PeerHistories& histories, Alarms& alarms)
       : host_(host),
         settings_(settings),
         roster_(roster),
         server_(server),
         links_(links),
-        history_(history),
+        histories_(histories),
         alarms_(alarms) {}
 
   // A tick may give the roster a cluster.
@@ -35,7 +35,7 @@ class Bootstrapper {
   // Whether it may answer a request for a vote or a pre-vote in that term.
   bool mayVoteIn(Term term) const;
   // Whether it neither asks that peer for a vote, nor answers such a request.
-  bool leavesOut(ServerId peer) const { return comparesPeers() && history_.isRival(peer); }
+  bool leavesOut(ServerId peer) const;
   // The reason has no text while this member may serve clients.
   const Reason& whyNotServing() const { return whyNotServing_; }
   // Whether the host must create the cluster now, by ServiceSettings::bootstrapsFromBackup.
@@ -47,8 +47,6 @@ class Bootstrapper {
   void watchContacts();
   bool needsFirstLeader() const;
   bool comparesPeers() const;
-  bool hasRival() const;
-  bool hasPeerBeyond(Term term) const;
   std::string watchOtherQuorum();
   void watchOwnAddress();
   void watchStandbyRefusal();
@@ -59,7 +57,7 @@ class Bootstrapper {
   Roster& roster_;
   const Server& server_;
   const Links& links_;
-  const HistoryCheck& history_;
+  const PeerHistories& histories_;
   Alarms& alarms_;
   std::int64_t ticksWithoutCluster_ = 0;  // in ticks, so that a pause of this member does not count
   std::string unlistedOwner_ = {};        // see Links; it counts until the next time

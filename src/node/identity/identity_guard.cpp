@@ -8,10 +8,11 @@ IdentityGuard::IdentityGuard(const NodeParts& parts, const Persistent& atStart,
                              const std::vector<MemberRecord>& table, HistoryCheck::Read read)
     : identity(parts),
       history(parts.server, parts.links, atStart, std::move(read)),
-      bootstrapper(parts.host, parts.settings, parts.roster, parts.server, parts.links, commits_,
+      bootstrapper(parts.host, parts.settings, parts.roster, parts.server, parts.links, peers_,
                    parts.alarms),
       node_(parts),
-      table_(table) {}
+      table_(table),
+      peers_(parts.server, parts.links, commits_, atStart.log, parts.applier.state().time()) {}
 
 void IdentityGuard::closeIf(const std::optional<Reason>& why) const {
   if (why) node_.close(*why);
@@ -68,6 +69,7 @@ bool IdentityGuard::admits(LinkId link, const Envelope& envelope) {
 
 void IdentityGuard::beforeSend(const Envelope& envelope) {
   founders_.tick();
+  peers_.onSend(envelope);
   commits_.onSend(envelope);
 }
 

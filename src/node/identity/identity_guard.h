@@ -9,6 +9,7 @@
 #include "node/identity/history_check.h"
 #include "node/identity/identity.h"
 #include "node/identity/known_commits.h"
+#include "node/identity/peer_histories.h"
 #include "node/storage/parts.h"
 
 namespace raft::node {
@@ -34,7 +35,12 @@ class IdentityGuard {
     } else if constexpr (std::same_as<Kind, FirstStore>) {
       founders_.receive(from, it);
     } else if constexpr (std::same_as<Kind, FirstLogEnd>) {
+      peers_.receive(from, it);
       history.receive(from, it);
+    } else if constexpr (std::same_as<Kind, HistoryReport>) {
+      peers_.receive(from, it);
+    } else if constexpr (std::same_as<Kind, EntryHash>) {
+      if (!peers_.receive(from, it)) closeAsAheadOf(from);
     } else if constexpr (std::same_as<Kind, CommitReport>) {
       if (!commits_.receive(it)) closeAsAheadOf(from);
     }
@@ -58,6 +64,7 @@ class IdentityGuard {
   const NodeParts& node_;
   const std::vector<MemberRecord>& table_;
   KnownCommits commits_{node_.server, node_.links, node_.log};
+  PeerHistories peers_;
   FounderCheck founders_{node_.atStart, node_.applier.state().machine(), node_.roster, node_.links,
                          node_.alarms};
 };

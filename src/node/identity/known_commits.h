@@ -24,7 +24,7 @@ class KnownCommits {
   // Call it just before each message of the server leaves.
   void onSend(const Envelope& envelope);
 
-  CommitTerms terms() const { return {history_.entries()}; }
+  const wal::CommitHistory& history() const { return history_; }
   // Whether a log with these entries has others in the place of these commits.
   bool contradict(const std::vector<wal::EntryId>& entries) const;
 

@@ -123,7 +123,7 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
       link.note(it);
       if (handshake.state() == Handshake::State::Opening) return false;
       if (!handshake.isPeer()) return true;
-      if constexpr (std::same_as<Kind, FirstLogEnd>) link.firstLogEnd = it;
+      if constexpr (std::same_as<Kind, FirstLogEnd>) link.hasFirstLogEnd = true;
       if constexpr (std::same_as<Kind, AliveResponse>) onAlive(link, it.requestId);
       if constexpr (std::same_as<Kind, Predecessors>) {
         if (succession_.learn(it)) broadcast(it, retirementProtocol);
@@ -229,14 +229,6 @@ LinkId Links::to(ServerId peer) const {
 bool Links::carriesRpcsTo(ServerId peer) const {
   const auto found = links_.find(to(peer));
   return found != links_.end() && found->second.carriesRpcs();
-}
-
-std::vector<FirstLogEnd> Links::firstLogEnds() const {
-  std::vector<FirstLogEnd> ends;
-  for (const auto& [id, link] : links_) {
-    if (link.handshake.isPeer() && link.firstLogEnd) ends.push_back(*link.firstLogEnd);
-  }
-  return ends;
 }
 
 ServerSet Links::connected() const {

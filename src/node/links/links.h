@@ -104,8 +104,6 @@ class Links {
   // Whether a member's admission was deferred, as after a move, and it is no peer yet. That ends
   // four election timeouts after this member's start, or after the other's last packet as a peer.
   bool awaitsDeferredMember() const;
-  // Where the peers' logs ended at their starts, as far as they have said.
-  std::vector<FirstLogEnd> firstLogEnds() const;
   const Contacts& contacts() const { return contacts_; }
   // For a member that is not admitted: the present member that has its address, or 0. Nothing while
   // it is in touch with no cluster that it asks.
@@ -143,7 +141,7 @@ class Links {
     Time lastReceivedAt = {};
     Time lastSentAt = {};
     std::optional<VersionReport> versions = {};
-    std::optional<FirstLogEnd> firstLogEnd = {};
+    bool hasFirstLogEnd = false;
     bool hasQuorum = false;  // it has answered a dial with a QuorumNotice
     bool asksAsStandby = false;
     std::string standbyRefusal = {};  // the last one that either side has sent
@@ -161,7 +159,7 @@ class Links {
     bool isProbe() const { return handshake.role() == Handshake::Role::Prober; }
     bool isWaiting() const { return handshake.state() == Handshake::State::Waiting; }
     bool isNewcomer() const { return handshake.state() == Handshake::State::Newcomer; }
-    bool carriesRpcs() const { return firstLogEnd || !speaks(historyProtocol); }
+    bool carriesRpcs() const { return hasFirstLogEnd || !speaks(historyProtocol); }
     std::optional<VersionReport> announced() const {
       return speaks(versionedProtocol) ? versions : VersionReport{};
     }

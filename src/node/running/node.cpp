@@ -144,7 +144,7 @@ void RunningNode::dispatchEffects() {
   while (const std::optional<Envelope> held = log_.takeReleased()) send(*held);
   readQuorum_.onStep();
   for (const Send& each : effects_.send) {
-    if (!elections_.maySend(each.envelope.message)) continue;
+    if (!elections_.maySend(each.envelope)) continue;
     if (!guard_.history.maySend(each.envelope)) continue;
     if (log_.holdUntilDurable(each) || readQuorum_.hold(each.envelope)) continue;
     send(each.envelope);

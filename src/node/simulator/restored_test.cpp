@@ -49,7 +49,11 @@ class Restored : public Members {
     for (SimulatedMember* member : restored) ASSERT_TRUE(member->start());
     ASSERT_TRUE(call(*restored[0], {.value = "new"}));
   }
-  void restartRestored() {
+  void restartRestored(bool stopsCleanly = false) {
+    timeline.run(2s);
+    for (SimulatedMember* member : restored) {
+      if (stopsCleanly) member->stop();
+    }
     timeline.run(2s);
     for (SimulatedMember* member : restored) member->crash(Crash::Kill);
     ASSERT_TRUE(restored[0]->start() && restored[1]->start());
@@ -116,6 +120,17 @@ INSTANTIATE_TEST_SUITE_P(Draws, AllRestart,
                          testing::Combine(testing::Values(1, 30), testing::Values(50, 100, 200),
                                           testing::Range(0, 3)));
 
+TEST_F(Restored, AMajorityThatHasOnlyElectedDoesNotYieldToALaterTerm) {
+  cluster.network.mayDropDials = false;
+  ASSERT_TRUE(write(ahead, "lost"));
+  beginTerms(3);
+  loseWrites(false);
+  for (SimulatedMember* member : restored) ASSERT_TRUE(member->start());
+  restartRestored();
+  ASSERT_TRUE(ahead.start() && stops(ahead));
+  EXPECT_TRUE(call(*restored[0], {.value = "new"}));
+}
+
 // Both histories have entries of the second term, and the terms show no difference.
 class ReusedTerm : public Restored {
  protected:
@@ -151,15 +166,22 @@ TEST_F(ReusedTerm, ItAlsoStopsIfTheLeaderIsElectedAfterItsStart) {
   expectThatItStops();
 }
 
-TEST_F(ReusedTerm, AMajorityWithFewerCommandsDoesNotYieldToALaterTerm) {
+// Whether the restored members, and the third one, have put their entries into a snapshot.
+class ReusedTermAndStops : public ReusedTerm,
+                           public testing::WithParamInterface<std::tuple<bool, bool>> {};
+
+TEST_P(ReusedTermAndStops, AMajorityWithFewerCommandsDoesNotYieldToALaterTerm) {
   for (int i = 0; i < 30; ++i) ASSERT_TRUE(write(ahead, "lost"));
-  beginTerms(2);
-  loseWrites(false);
+  beginTerms(4);
+  loseWrites(std::get<1>(GetParam()));
   restore();
   ASSERT_EQ(restored[0]->status().term, reused);
-  restartRestored();
+  restartRestored(std::get<0>(GetParam()));
   expectThatItStops();
 }
+
+INSTANTIATE_TEST_SUITE_P(Cleanly, ReusedTermAndStops,
+                         testing::Combine(testing::Bool(), testing::Bool()));
 
 // Both histories compare digests at the same entries.
 TEST_F(Restored, ALocalReadAtAMemberThatIsAheadRaisesNoAlarmOfDivergence) {

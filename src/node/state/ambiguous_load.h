@@ -12,7 +12,7 @@ struct LoadCalls {
   machine::Machine::Frozen save;
   std::function<bool(SnapshotSource&)> load;
   std::function<void()> dropState;
-  // Whether the loaded bytes are known to be those of a new object.
+  // Whether no command has gone into the loaded bytes.
   std::function<bool()> isUntouched = [] { return false; };
 };
 

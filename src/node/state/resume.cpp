@@ -89,10 +89,10 @@ wal::Result<Resumed> resume(const Directory& directory, const Roster& roster, co
                             const wal::EntryIndex& places, machine::ReplicatedState& state,
                             const Occasion& occasion) {
   using enum StoreVerdict::Action;
+  state.hasBegunAsNew = roster.self.id != ServerId{0} && !isRecoveredCluster(roster.cluster);
   wal::Folder& folder = directory.folder();
   Resumed resumed{markOf(roster, log.baseIndex(), log.baseTerm())};
   resumed.isStoreInDoubt = hasFailedSync(directory, state.machine());
-  state.hasBegunAsNew = roster.cluster != 0 && !isRecoveredCluster(roster.cluster);
   const auto action =
       decide(folder, factsOf(directory, roster, log, state, occasion), state, occasion, resumed);
   if (!action) return std::unexpected(action.error());

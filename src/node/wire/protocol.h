@@ -49,7 +49,7 @@ constexpr std::uint32_t quorumProtocol = 9;       // adds QuorumNotice
 constexpr std::uint32_t handoverProtocol = 9;     // adds Candidacy and TransferNotice
 constexpr std::uint32_t standbyProtocol = 9;      // adds StandbyRequest and StandbyRefusal
 constexpr std::uint32_t ageProtocol = 9;          // adds LogEndRequest and LogEnd
-constexpr std::uint32_t rivalsProtocol = 9;       // adds CommitTerms and EntryHash
+constexpr std::uint32_t comparingProtocol = 9;    // adds HistoryReport and EntryHash
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -306,24 +306,27 @@ struct LogEnd {  // the answer, on the same connection
   std::uint64_t askedAt = 0;
   Index lastIndex = 0;
 };
-// For these two, see node/identity/history_check.h.
-struct CommitTerms {  // precedes the FirstLogEnd
-  std::vector<wal::EntryId> entries = {};
+// For these two, see node/identity/peer_histories.h.
+struct HistoryReport {  // answers a FirstLogEnd
+  std::vector<wal::EntryId> commits = {};
+  std::optional<std::uint64_t> lastTime = {};  // the cluster's, at the sender's FirstLogEnd
 };
-struct EntryHash {  // answers a FirstLogEnd, and precedes a leader's first Rpc
+struct EntryHash {  // follows it, and precedes a leader's first Rpc
   wal::EntryId entry = {};
   std::uint64_t hash = 0;  // of its command
-  Term leadersTerm = 0;    // 0: the sender does not lead
+  Term leadersTerm = 0;    // 0: the sender does not lead the receiver
 };
 
-using Packet = std::variant<
-    Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest, ReadIndexResponse,
-    BlockRequest, BlockResponse, Digest, StatusReport, VersionReport, ReplyHash, ClockReport,
-    SetTimeRequest, DiskReport, PromoteRequest, PasswordChallenge, PasswordResponse, PasswordResult,
-    MemberDetails, ProcessReport, AliveRequest, AliveResponse, DuplicateNotice, Watermarks,
-    StaleNotice, UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest, FirstLogEnd,
-    AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore, HealthReport, Predecessors,
-    RetireNotice, LeaseRequest, LeaseGrant, SnapshotRequest, QuorumNotice, Candidacy,
-    TransferNotice, StandbyRequest, StandbyRefusal, LogEndRequest, LogEnd, CommitTerms, EntryHash>;
+using Packet =
+    std::variant<Hello, Ping, Rpc, ProposeRequest, ReadIndexRequest, TransferRequest,
+                 ReadIndexResponse, BlockRequest, BlockResponse, Digest, StatusReport,
+                 VersionReport, ReplyHash, ClockReport, SetTimeRequest, DiskReport, PromoteRequest,
+                 PasswordChallenge, PasswordResponse, PasswordResult, MemberDetails, ProcessReport,
+                 AliveRequest, AliveResponse, DuplicateNotice, Watermarks, StaleNotice,
+                 UnconfirmedDigest, RoomReport, CommitNotice, NoticeRequest, FirstLogEnd,
+                 AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore, HealthReport,
+                 Predecessors, RetireNotice, LeaseRequest, LeaseGrant, SnapshotRequest,
+                 QuorumNotice, Candidacy, TransferNotice, StandbyRequest, StandbyRefusal,
+                 LogEndRequest, LogEnd, HistoryReport, EntryHash>;
 
 }  // namespace raft::node
