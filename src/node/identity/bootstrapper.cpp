@@ -101,7 +101,7 @@ void Bootstrapper::watchContacts() {
   const bool hasWaited = contacts.hasTriedAll() && host_.now() >= standNotBefore_;
   hasHadLeader_ |= server_.leader().has_value();
   if (comparesPeers() &&
-      (histories_.isAnyBeyond(server_.currentTerm) || !histories_.others().empty()) &&
+      (histories_.isAnyBeyond(server_.currentTerm) || !histories_.withOtherHistory().empty()) &&
       !links_.awaitsDeferredMember())
     ++ticksBesideOtherLog_;
   const std::string besideQuorum = watchOtherQuorum();
@@ -133,7 +133,7 @@ bool Bootstrapper::mayVoteIn(Term term) const {
 
 // A leader stops the members of other histories. So one that has its own majority gets time to win.
 bool Bootstrapper::leavesOut(ServerId peer) const {
-  return comparesPeers() && histories_.others().contains(peer);
+  return comparesPeers() && histories_.withOtherHistory().contains(peer);
 }
 
 // An only voter leads in any case: beside another cluster it refuses clients, but a backup needs a

@@ -12,7 +12,8 @@ IdentityGuard::IdentityGuard(const NodeParts& parts, const Persistent& atStart,
                    parts.alarms),
       node_(parts),
       table_(table),
-      peers_(parts.server, parts.links, commits_, atStart.log, parts.applier.state().time()) {}
+      peers_(parts.server, parts.links, commits_, atStart.log, parts.applier.state().time(),
+             parts.host.wallTime()) {}
 
 void IdentityGuard::closeIf(const std::optional<Reason>& why) const {
   if (why) node_.close(*why);

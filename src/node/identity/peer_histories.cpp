@@ -25,10 +25,13 @@ Index lastCommandUpTo(const Log& log, Index last) {
   return index;
 }
 
+// As the state would have it after that entry. Nothing if the last command is evicted.
 std::optional<std::uint64_t> timeUpTo(const Log& log, Index last, Duration stateTime) {
-  const Index index = lastCommandUpTo(log, last);
+  Index index = lastCommandUpTo(log, last);
   if (index > log.baseIndex() && isEvicted(log[index])) return std::nullopt;
-  const Duration time = index > log.baseIndex() ? timeOfEntry(log[index]) : stateTime;
+  Duration time = stateTime;
+  for (; index > log.baseIndex() && !isEvicted(log[index]); index = index - 1)
+    time = std::max(time, timeOfEntry(log[index]));
   return static_cast<std::uint64_t>(time.count());
 }
 
@@ -41,12 +44,15 @@ std::uint64_t hashOfCommand(const Entry& entry) {
 }  // namespace peer_histories
 
 PeerHistories::PeerHistories(const Server& server, Links& links, const KnownCommits& commits,
-                             const Log& atStart, Duration stateTime)
+                             const Log& atStart, Duration stateTime, Duration wallTime)
     : server_(server),
       links_(links),
       commits_(commits),
       lastTime_(peer_histories::timeUpTo(atStart, atStart.lastIndex(), stateTime)),
-      commitTime_(peer_histories::timeUpTo(atStart, commits.history().last().index, stateTime)) {}
+      commitTime_(peer_histories::timeUpTo(atStart, commits.history().last().index, stateTime)) {
+  // A time that is ahead may have been set back since.
+  if (commitTime_ > static_cast<std::uint64_t>(wallTime.count())) commitTime_.reset();
+}
 
 // Each connection brings one, so a second connection must not end a finding.
 void PeerHistories::receive(ServerId from, const FirstLogEnd& end) {
@@ -58,24 +64,24 @@ void PeerHistories::receive(ServerId from, const FirstLogEnd& end) {
 }
 
 // The leader of a later term had all commits of this member, and so has each log with its entries.
-// Such a log ends at an earlier time only if the cluster's time was set back.
+// So its time is no earlier, unless that was set back.
 void PeerHistories::receive(ServerId from, const HistoryReport& report) {
   Peer& peer = peers_[from];
   const bool endsEarlier = report.lastTime && report.lastTime < commitTime_;
   const bool lacksCommit =
       peer.end.term > server_.currentTerm &&
       (endsEarlier || commits_.history().contradicts({peer.end.index, peer.end.term}));
-  peer.isOther |= lacksCommit || commits_.contradict(report.commits);
+  peer.hasOtherHistory |= lacksCommit || commits_.contradict(report.commits);
 }
 
 // Entries with the same index and term are equal (§5.3), unless that term has had two leaders.
 bool PeerHistories::receive(ServerId from, const EntryHash& theirs) {
   const Log& log = server_.log;
   const auto [index, term] = theirs.entry;
-  if (!peer_histories::hasCommandAt(log, index) || log.term(index) != term ||
-      peer_histories::hashOfCommand(log[index]) == theirs.hash)
-    return true;
-  peers_[from].isOther = true;
+  const bool isComparable = index > log.baseIndex() && index <= log.lastIndex() &&
+                            log.term(index) == term && !isEvicted(log[index]);
+  if (!isComparable || peer_histories::hashOfCommand(log[index]) == theirs.hash) return true;
+  peers_[from].hasOtherHistory = true;
   return theirs.leadersTerm < server_.currentTerm;
 }
 
@@ -88,24 +94,26 @@ void PeerHistories::onSend(const Envelope& envelope) {
 // An only voter from an earlier copy must not stop a member that has joined since.
 void PeerHistories::sendHash(ServerId id, Peer& peer) {
   const bool leadsIt = server_.isLeader() && server_.configuration.contains(id);
-  peer.hashedInTerm = leadsIt ? server_.currentTerm : Term{0};
+  const Term leadersTerm = leadsIt ? server_.currentTerm : Term{0};
+  peer.hashedInTerm = leadersTerm;
   const Log& log = server_.log;
   const Index index = peer_histories::lastCommandUpTo(log, peer.end.index);
   if (!links_.speaks(id, comparingProtocol) || !peer_histories::hasCommandAt(log, index)) return;
   const std::uint64_t hash = peer_histories::hashOfCommand(log[index]);
-  links_.send(links_.to(id), EntryHash{{index, log.term(index)}, hash, peer.hashedInTerm});
+  links_.send(links_.to(id), EntryHash{{index, log.term(index)}, hash, leadersTerm});
 }
 
-ServerSet PeerHistories::others() const {
-  return those(links_.speaking(comparingProtocol),
-               [this](ServerId id) { return peers_.contains(id) && peers_.at(id).isOther; });
+ServerSet PeerHistories::withOtherHistory() const {
+  return those(links_.speaking(comparingProtocol), [this](ServerId id) {
+    return peers_.contains(id) && peers_.at(id).hasOtherHistory;
+  });
 }
 
 bool PeerHistories::isAnyBeyond(Term term) const {
   const auto isBeyond = [&](ServerId id) {
     return peers_.contains(id) && peers_.at(id).end.term > term;
   };
-  return !those(links_.speaking(comparingProtocol) - others(), isBeyond).empty();
+  return !those(links_.speaking(comparingProtocol) - withOtherHistory(), isBeyond).empty();
 }
 
 }  // namespace raft::node

@@ -18,7 +18,7 @@ class PeerHistories {
  public:
   // `stateTime` is the cluster's time in the state that this member has started with.
   PeerHistories(const Server& server, Links& links, const KnownCommits& commits, const Log& atStart,
-                Duration stateTime);
+                Duration stateTime, Duration wallTime);
 
   void receive(ServerId from, const FirstLogEnd& end);
   void receive(ServerId from, const HistoryReport& report);
@@ -28,7 +28,7 @@ class PeerHistories {
   void onSend(const Envelope& envelope);
 
   // The connected peers that are of another history.
-  ServerSet others() const;
+  ServerSet withOtherHistory() const;
   // Whether one of the rest has started with an entry of a later term. Earlier releases tell too
   // little to count.
   bool isAnyBeyond(Term term) const;
@@ -36,7 +36,7 @@ class PeerHistories {
  private:
   struct Peer {
     FirstLogEnd end = {};
-    bool isOther = false;
+    bool hasOtherHistory = false;
     Term hashedInTerm = 0;  // when this member last sent it a hash as a leader
   };
 
@@ -45,7 +45,7 @@ class PeerHistories {
   const Server& server_;
   Links& links_;
   const KnownCommits& commits_;
-  // At the start: of the last command, and of the last committed one.
+  // The cluster's time at this member's start: with all entries, and with the committed ones.
   std::optional<std::uint64_t> lastTime_;
   std::optional<std::uint64_t> commitTime_;
   std::map<ServerId, Peer> peers_ = {};

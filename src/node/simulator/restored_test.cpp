@@ -1,11 +1,9 @@
 // Two members run from earlier copies, and the third returns with what they have lost.
-#include <array>
 #include <memory>
 #include <optional>
-#include <tuple>
 
 #include "node/members/stored.h"
-#include "node/simulator/members_fixture.h"
+#include "node/simulator/restored_fixture.h"
 #include "node/wire/frame.h"
 #include "raft/wire.h"
 
@@ -18,71 +16,6 @@ bool isMixed(const SimulatedMember* member) {
   const Status status = member->status();
   return std::ranges::count(status.alarms, Error::Code::MixedHistories, &Alarm::code) != 0;
 }
-
-class Restored : public Members {
- protected:
-  void SetUp() override {
-    Members::SetUp();
-    timeline.run(1s);
-    restored = {&cluster.copyOf(cluster.members[0]), &cluster.copyOf(cluster.members[1])};
-  }
-  void beginTerms(int count) {
-    for (int i = 0; i < count; ++i) ASSERT_TRUE(cluster.await(leader().transfer({}, 5s)));
-  }
-  // A clean stop puts all entries into a snapshot.
-  void loseWrites(bool stopsCleanly) {
-    for (int i = 0; i < 5; ++i) ASSERT_TRUE(write(ahead, "lost"));
-    timeline.run(1s);
-    if (stopsCleanly) ahead.stop();
-    timeline.run(1s);
-    for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
-    ahead.isChecked = false;
-    ahead.mayStop = true;
-  }
-  std::optional<std::string> call(SimulatedMember& member, const ClientRequest& request) {
-    const FutureResult<std::string> reply = std::make_shared<std::optional<Result<std::string>>>();
-    member.callUnchecked(request, 5s, [reply](Result<std::string> it) { *reply = std::move(it); });
-    const Result<std::string> result = cluster.await(reply);
-    return result ? std::optional(*result) : std::nullopt;
-  }
-  void restore() {
-    for (SimulatedMember* member : restored) ASSERT_TRUE(member->start());
-    ASSERT_TRUE(call(*restored[0], {.value = "new"}));
-  }
-  void restartRestored(bool stopsCleanly = false) {
-    timeline.run(2s);
-    for (SimulatedMember* member : restored) {
-      if (stopsCleanly) member->stop();
-    }
-    timeline.run(2s);
-    for (SimulatedMember* member : restored) member->crash(Crash::Kill);
-    ASSERT_TRUE(restored[0]->start() && restored[1]->start());
-  }
-  void expectThatItStaysOut() {
-    const Term term = restored[0]->status().term;
-    const Index snapshot = ahead.status().snapshotIndex;
-    ASSERT_TRUE(ahead.start());
-    EXPECT_EQ(call(ahead, {.kind = ClientRequest::Kind::Read}), std::nullopt);
-    ASSERT_TRUE(stops(ahead));
-    EXPECT_EQ(ahead.status().problemCode, Error::Code::Stale);
-    EXPECT_THAT(ahead.status().problem, HasSubstr("ahead of the cluster"));
-    EXPECT_EQ(ahead.status().snapshotIndex, snapshot);
-    EXPECT_FALSE(ahead.start());
-    EXPECT_EQ(call(*restored[1], {.kind = ClientRequest::Kind::Read}), "new");
-    EXPECT_EQ(restored[0]->status().term, term);
-  }
-  // For a cluster that has no leader yet.
-  void expectThatItStops() {
-    ASSERT_TRUE(ahead.start());
-    timeline.run(5s);
-    ASSERT_TRUE(restored[0]->isUp() && restored[1]->isUp());
-    EXPECT_EQ(call(*restored[1], {.kind = ClientRequest::Kind::Read}), "new");
-    EXPECT_THAT(ahead.status().problem, HasSubstr("ahead of the cluster"));
-  }
-
-  SimulatedMember& ahead = cluster.members[2];
-  std::array<SimulatedMember*, 2> restored = {};
-};
 
 TEST_F(Restored, AMemberWithALongerSnapshotOfAnEarlierTermStops) {
   loseWrites(true);
@@ -97,91 +30,6 @@ TEST_F(Restored, AKilledMemberKeepsTheCommitsInItsLog) {
   restore();
   expectThatItStaysOut();
 }
-
-// The restored members' log is shorter or longer than the third one's, which has an election
-// timeout of so many per cent of theirs. The last parameter shifts the random numbers.
-class AllRestart : public Restored,
-                   public testing::WithParamInterface<std::tuple<int, int, int>> {};
-
-TEST_P(AllRestart, AMajorityWithOtherCommitsDoesNotYieldToALaterTerm) {
-  const auto [writes, percent, draws] = GetParam();
-  for (int i = 0; i < draws; ++i) timeline.random.next();
-  cluster.network.mayDropDials = false;
-  beginTerms(3);
-  loseWrites(false);
-  restore();
-  for (int i = 0; i < writes; ++i) ASSERT_TRUE(call(*restored[0], {.value = "new"}));
-  restartRestored();
-  ahead.settings.electionTimeout = ahead.settings.electionTimeout * percent / 100;
-  expectThatItStops();
-}
-
-INSTANTIATE_TEST_SUITE_P(Draws, AllRestart,
-                         testing::Combine(testing::Values(1, 30), testing::Values(50, 100, 200),
-                                          testing::Range(0, 3)));
-
-TEST_F(Restored, AMajorityThatHasOnlyElectedDoesNotYieldToALaterTerm) {
-  cluster.network.mayDropDials = false;
-  ASSERT_TRUE(write(ahead, "lost"));
-  beginTerms(3);
-  loseWrites(false);
-  for (SimulatedMember* member : restored) ASSERT_TRUE(member->start());
-  restartRestored();
-  ASSERT_TRUE(ahead.start() && stops(ahead));
-  EXPECT_TRUE(call(*restored[0], {.value = "new"}));
-}
-
-// Both histories have entries of the second term, and the terms show no difference.
-class ReusedTerm : public Restored {
- protected:
-  void SetUp() override {
-    Restored::SetUp();
-    cluster.network.mayDropDials = false;
-    for (SimulatedMember* member : {restored[0], restored[1], &ahead})
-      member->settings.snapshotAfterBytes = 1U << 20U;
-    for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
-    for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
-    ASSERT_TRUE(write(ahead, "lost"));
-    reused = ahead.status().term;
-  }
-
-  Term reused = 0;
-};
-
-TEST_F(ReusedTerm, AMemberWithOtherCommandsOfAPastTermStops) {
-  loseWrites(false);
-  restore();
-  ASSERT_EQ(restored[0]->status().term, reused);
-  for (int i = 0; i < 30; ++i) ASSERT_TRUE(call(*restored[0], {.value = "new"}));
-  restartRestored();
-  ASSERT_TRUE(call(*restored[0], {.value = "new"}));
-  expectThatItStaysOut();
-}
-
-TEST_F(ReusedTerm, ItAlsoStopsIfTheLeaderIsElectedAfterItsStart) {
-  loseWrites(false);
-  restore();
-  for (int i = 0; i < 30; ++i) ASSERT_TRUE(call(*restored[0], {.value = "new"}));
-  restartRestored();
-  expectThatItStops();
-}
-
-// Whether the restored members, and the third one, have put their entries into a snapshot.
-class ReusedTermAndStops : public ReusedTerm,
-                           public testing::WithParamInterface<std::tuple<bool, bool>> {};
-
-TEST_P(ReusedTermAndStops, AMajorityWithFewerCommandsDoesNotYieldToALaterTerm) {
-  for (int i = 0; i < 30; ++i) ASSERT_TRUE(write(ahead, "lost"));
-  beginTerms(4);
-  loseWrites(std::get<1>(GetParam()));
-  restore();
-  ASSERT_EQ(restored[0]->status().term, reused);
-  restartRestored(std::get<0>(GetParam()));
-  expectThatItStops();
-}
-
-INSTANTIATE_TEST_SUITE_P(Cleanly, ReusedTermAndStops,
-                         testing::Combine(testing::Bool(), testing::Bool()));
 
 // Both histories compare digests at the same entries.
 TEST_F(Restored, ALocalReadAtAMemberThatIsAheadRaisesNoAlarmOfDivergence) {
