@@ -54,9 +54,7 @@ void OperatorJudge::started(Volume& volume) {
     process.lastProblem = last.problemCode;
     process.hasRetired = last.problem.contains("has retired");
     if (isOver_ || !last.isStopped || last.problem.empty()) return;
-    for (Process& other : processes_) {
-      if (other.isUp()) noteAdmission(other);  // a twin may not have taken a step yet
-    }
+    noteAdmissions();
     const Error::Code code = last.problemCode;
     if (isAboutFiles(code) ? !process.volume.lineage.lacksFile : !hasCauseToStop(process, code))
       timeline_.fail(process.volume.member.name() + " stops without cause: " + last.problem);
@@ -81,6 +79,13 @@ void OperatorJudge::noteRemoval(const Volume& volume, ServerId id) {
 
 void OperatorJudge::noteAdmission(const Volume& volume) {
   if (volume.member.isUp()) noteAdmission(*latest_.at(&volume));
+}
+
+// A member may have been admitted without having taken a step yet.
+void OperatorJudge::noteAdmissions() {
+  for (Process& each : processes_) {
+    if (each.isUp()) noteAdmission(each);
+  }
 }
 
 void OperatorJudge::noteAdmission(Process& process) {
@@ -122,7 +127,7 @@ const OperatorJudge::Process* OperatorJudge::listedBy(
 }
 
 void OperatorJudge::stepped(Process& process, const Effects& effects, const Server& server) {
-  noteAdmission(process);
+  if (process.cluster == 0) noteAdmissions();
   noteEntries(process, effects, server);
   if (isOver_) return;
   if (!effects.apply.entries.empty())

@@ -97,6 +97,7 @@ class OperatorJudge {
   };
 
   // operator_judge.cpp
+  void noteAdmissions();
   void noteAdmission(Process& process);
   const Process* listedBy(const Process& process,
                           const std::function<bool(const Process&)>& fits) const;
