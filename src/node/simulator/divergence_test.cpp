@@ -136,6 +136,24 @@ TEST_F(Divergence, AnEarlierDifferenceDoesNotReturnWhenAWitnessOfTheRepairLeaves
   for (const SimulatedMember* member : others) EXPECT_TRUE(member->knowsItIsWrong());
 }
 
+TEST_F(Divergence, AMemberThatHasFailedToStoreACopyStaysAWitness) {
+  SimulatedMember& wrong = leader();
+  SimulatedMember& lagging = besides(wrong);
+  SimulatedMember& whole = besides(lagging);
+  lagging.crash(Crash::Kill);
+  wrong.contents.flaw = 1;
+  ASSERT_TRUE(write(wrong) && cluster.await(wrong.snapshot(5s)));
+  timeline.run(1s);
+  ASSERT_TRUE(lagging.start());
+  lagging.folder.setCapacity(1U << 30U, lagging.folder.files().size() + 1);
+  ASSERT_TRUE(eventually([&] { return lagging.hasReported("unconfirmed: the disk is full"); }));
+  ASSERT_TRUE(cluster.await(wrong.transfer(whole.status().id, 5s)));
+  lagging.folder.setCapacity(UINT64_MAX);
+  ASSERT_TRUE(write(lagging));
+  EXPECT_TRUE(eventually([&] { return wrong.knowsItIsWrong(); }));
+  EXPECT_FALSE(lagging.hasReported("Loaded the leader's snapshot"));
+}
+
 TEST_F(Divergence, TheAlarmEndsWhenTheWrongMemberIsRemoved) {
   SimulatedMember& wrong = follower();
   corrupt(wrong);

@@ -15,9 +15,14 @@ wal::Result<> Provenance::writeMark(wal::Folder& folder) {
   return setMarker(folder, FileKind::Unconfirmed);
 }
 
+void Provenance::onFinished(Index snapshot, bool isMarked) {
+  --finishing_;
+  if (isMarked) copiedAt_ = snapshot;
+}
+
 // The worker of the transfers removes the mark, so that it cannot overtake the next fetch.
 void Provenance::confirm(Index index) {
-  if (!copiedAt_ || index <= *copiedAt_) return;
+  if (finishing_ != 0 || !copiedAt_ || index <= *copiedAt_) return;
   copiedAt_.reset();
   const auto work = [this] { std::ignore = setMarker(folder_, FileKind::Unconfirmed, false); };
   host_.run(Worker::Transfer, work, [] {});

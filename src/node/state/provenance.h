@@ -15,9 +15,11 @@ class Provenance {
   Provenance(Host& host, wal::Folder& folder, bool isMarked);
 
   // Call it before the job that finishes the fetched snapshot is queued.
-  void onFetching(Index snapshot) { copiedAt_ = snapshot; }
+  void onFinishing() { ++finishing_; }
   // Call it in that job. Finishing the snapshot then syncs the folder.
   static wal::Result<> writeMark(wal::Folder& folder);
+  // Call it after that job, before any load. A snapshot without a mark is never loaded.
+  void onFinished(Index snapshot, bool isMarked);
   // The state after that entry is right.
   void confirm(Index index);
   bool isUnconfirmed() const { return copiedAt_.has_value(); }
@@ -26,6 +28,7 @@ class Provenance {
   Host& host_;
   wal::Folder& folder_;
   std::optional<Index> copiedAt_ = {};  // 0: before this start
+  int finishing_ = 0;                   // jobs that may yet write the mark
 };
 
 }  // namespace raft::node

@@ -67,9 +67,10 @@ class SnapshotTransfers {
   void assertInvariants() const;
 
  private:
-  struct File {  // only the worker touches it
+  struct File {  // only the worker touches it, up to the last block
     std::unique_ptr<wal::SnapshotWriter> writer = {};
     wal::Result<> result = {};
+    bool isMarked = false;  // see Provenance
   };
   struct Fetch {
     LinkId link;
