@@ -119,6 +119,17 @@ TEST_F(KeptHistory, OutlivesADiskThatAnotherProgramNearlyFills) {
   EXPECT_THAT(commandAt(first), HasSubstr("first"));
 }
 
+TEST_F(KeptHistory, OutlivesAMeasurementThatEndsLate) {
+  keeper->stall(Worker::Transfer, 5s);
+  timeline.run(1s);
+  const Index first = writeAndCompact("first");
+  writeAndCompact("second");
+  keeper->folder.setCapacity(keeper->folder.usedBytes() + 60'000);
+  timeline.run(5s);
+  EXPECT_THAT(commandAt(first), HasSubstr("first"));
+  EXPECT_FALSE(keeper->hasReported("it needs the disk space"));
+}
+
 TEST_F(KeptHistory, KeepsNoMoreSnapshotsThanItsLogJustifies) {
   keeper->contents.ballastBytes = 100'000;
   std::vector<Index> entries(30);

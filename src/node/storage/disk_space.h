@@ -97,6 +97,7 @@ class DiskSpace {
   Alarms& alarms_;
   Sizes sizes_ = {};
   Time measureAt_ = {};                        // Time::max() while it measures
+  bool isMeasuringAgain_ = false;              // the last measurement was late
   std::uint64_t unreservedBytes_ = 0;          // entries for which the reserve has not grown yet
   std::uint64_t bytesUntilFull_ = UINT64_MAX;  // counts down as entries are written
   std::uint64_t spareBytes_ = UINT64_MAX;      // beyond what the member needs
