@@ -119,12 +119,13 @@ TEST_F(KeptHistory, OutlivesADiskThatAnotherProgramNearlyFills) {
   EXPECT_THAT(commandAt(first), HasSubstr("first"));
 }
 
+// The disk has room for the history unless the entries of the stall count twice.
 TEST_F(KeptHistory, OutlivesAMeasurementThatEndsLate) {
+  const Index first = writeAndCompact("first");
+  keeper->folder.setCapacity(280'000);
   keeper->stall(Worker::Transfer, 5s);
   timeline.run(1s);
-  const Index first = writeAndCompact("first");
-  writeAndCompact("second");
-  keeper->folder.setCapacity(keeper->folder.usedBytes() + 60'000);
+  for (int i = 0; i < 30; ++i) ASSERT_TRUE(write(*keeper, std::string(1000, 'x')));
   timeline.run(5s);
   EXPECT_THAT(commandAt(first), HasSubstr("first"));
   EXPECT_FALSE(keeper->hasReported("it needs the disk space"));
