@@ -64,12 +64,16 @@ void PeerHistories::receive(ServerId from, const FirstLogEnd& end) {
 }
 
 // The leader of a later term had all commits of this member, and so has each log with its entries.
-// So its time is no earlier, unless that was set back.
+// So has a log that ends in the same term as this member's, and no sooner (§5.3). Their time is
+// therefore no earlier, unless that was set back.
 void PeerHistories::receive(ServerId from, const HistoryReport& report) {
   Peer& peer = peers_[from];
   const bool endsEarlier = report.lastTime && report.lastTime < commitTime_;
+  const bool mustHaveCommits =
+      peer.end.term > server_.currentTerm ||
+      (peer.end.term == server_.log.lastTerm() && peer.end.index >= server_.log.lastIndex());
   const bool lacksCommit =
-      peer.end.term > server_.currentTerm &&
+      mustHaveCommits &&
       (endsEarlier || commits_.history().contradicts({peer.end.index, peer.end.term}));
   peer.hasOtherHistory |= lacksCommit || commits_.contradict(report.commits);
 }
@@ -86,15 +90,18 @@ bool PeerHistories::receive(ServerId from, const EntryHash& theirs) {
 }
 
 void PeerHistories::onSend(const Envelope& envelope) {
-  if (!server_.isLeader()) return;
+  if (!leads(envelope.to)) return;
   Peer& peer = peers_[envelope.to];
   if (peer.hashedInTerm != server_.currentTerm) sendHash(envelope.to, peer);
 }
 
 // An only voter from an earlier copy must not stop a member that has joined since.
+bool PeerHistories::leads(ServerId id) const {
+  return server_.isLeader() && server_.configuration.contains(id);
+}
+
 void PeerHistories::sendHash(ServerId id, Peer& peer) {
-  const bool leadsIt = server_.isLeader() && server_.configuration.contains(id);
-  const Term leadersTerm = leadsIt ? server_.currentTerm : Term{0};
+  const Term leadersTerm = leads(id) ? server_.currentTerm : Term{0};
   peer.hashedInTerm = leadersTerm;
   const Log& log = server_.log;
   const Index index = peer_histories::lastCommandUpTo(log, peer.end.index);

@@ -40,6 +40,7 @@ class PeerHistories {
     Term hashedInTerm = 0;  // when this member last sent it a hash as a leader
   };
 
+  bool leads(ServerId id) const;
   void sendHash(ServerId id, Peer& peer);
 
   const Server& server_;

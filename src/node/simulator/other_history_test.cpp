@@ -96,6 +96,18 @@ TEST_F(ReusedTerm, ItAlsoStopsIfTheLeaderIsElectedAfterItsStart) {
   expectThatItStops();
 }
 
+// No command is left to compare, and the terms agree. Only the times differ.
+TEST_F(ReusedTerm, AMajorityDoesNotYieldToALongerLogOfThatTermAfterCleanStops) {
+  for (int i = 0; i < 30; ++i) ASSERT_TRUE(write(ahead, "lost"));
+  loseWrites(true);
+  restore();
+  ASSERT_EQ(restored[0]->status().term, reused);
+  for (SimulatedMember* member : restored)  // so that the third one stands first
+    member->settings.electionTimeout = 3 * ahead.settings.electionTimeout;
+  restartRestored(true);
+  expectThatItStops();
+}
+
 // Whether the restored members, and the third one, have put their entries into a snapshot.
 class ReusedTermAndStops : public ReusedTerm,
                            public testing::WithParamInterface<std::tuple<bool, bool>> {};
