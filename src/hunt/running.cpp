@@ -57,9 +57,9 @@ RunOutcome run(const Scenario& scenario, bool covers) {
 
 Scenario without(const Scenario& scenario, const std::vector<std::size_t>& steps) {
   Scenario out = scenario;
-  std::erase_if(out.steps, [&, place = std::size_t{0}](const scenario::Step&) mutable {
-    return std::ranges::count(steps, place++) != 0;
-  });
+  std::size_t place = 0;  // not in the predicate, which erase_if may copy
+  std::erase_if(out.steps,
+                [&](const scenario::Step&) { return std::ranges::count(steps, place++) != 0; });
   return out;
 }
 
