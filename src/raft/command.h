@@ -51,6 +51,7 @@ class Command {
   Block* block() const {
     Block* block;
     std::memcpy(&block, place_.data(), sizeof block);
+    if (block == nullptr) std::unreachable();  // or GCC warns of a path that no command takes
     return block;
   }
   void acquire() {

@@ -94,7 +94,7 @@ int main(int count, char** arguments) try {
   raft::Options options;
   options.data = "data";
   options.address = words.at(0);
-  (words.at(0) == words.at(1) ? options.cluster : options.join) = {words.at(1)};
+  (words.at(0) == words.at(1) ? options.cluster : options.join).push_back(words.at(1));
   options.snapshotAfterBytes = std::stoull(words.at(2)) * mib;
   options.timeout = 120s;
   const Sequence empty = {.paddingMib = std::stoull(words.at(3))};
