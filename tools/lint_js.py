@@ -19,8 +19,8 @@ def eslint(paths: list[str]) -> str:
     if not paths:
         return ""
     if missing := [program for program in ("node", "npm") if shutil.which(program) is None]:
-        return (f"lint: ESLint cannot run without {' and '.join(missing)}. Install Node 18.18 or"
-                " later, with npm. On Debian: apt-get install nodejs npm\n")
+        return (f"lint: ESLint cannot run without {' and '.join(missing)}. Install Node.js 26 or"
+                " later, with npm.\n")
     if (wrong := install(PACKAGES, SETTINGS)) is not None:
         return (f"{wrong}\nlint: npm could not install ESLint, see above. It needs its registry,"
                 " and a package-lock.json that fits the package.json in tools/eslint/\n")

@@ -171,7 +171,7 @@ class Findings(unittest.TestCase):
         for name in ("git", "clang-tidy-22"):
             (programs / name).symlink_to(shutil.which(name))
         with mock.patch.dict(os.environ, PATH=str(programs)):
-            self.expect(1, "without node and npm.*apt-get install nodejs npm")
+            self.expect(1, "without node and npm.*Install Node.js 26")
 
     def test_a_new_file_changes_no_other_group(self):
         for name in ("a/one", "b/two", "b/room/three"):

@@ -18,7 +18,7 @@ import sys
 
 HERE = pathlib.Path(__file__).resolve().parent
 SKIPPED = 77
-PROGRAMS = {"node": "Node 18 or later", "npm": "npm"}
+PROGRAMS = {"node": "Node.js 26 or later", "npm": "npm"}
 
 
 def install(packages, source=HERE):
