@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(raftlab VERSION 0.17.0 LANGUAGES CXX
         DESCRIPTION "Raft that can be watched, broken, checked and built on")
 
@@ -15,7 +15,7 @@ set(RAFTLAB_BUILD_SERVER ${server} CACHE STRING
     "Build raftlab-server (needs the runtime, CLI11, fmt, Lua 5.1): ON, OFF, or AUTO")
 option(RAFTLAB_BUILD_TESTS "Build the tests (needs GoogleTest)" OFF)
 option(RAFTLAB_BUILD_BENCH "Build the benchmarks (needs Google Benchmark)" OFF)
-option(RAFTLAB_BUILD_LAB "Build the lab with everything else (needs clang 19 for WebAssembly)" OFF)
+option(RAFTLAB_BUILD_LAB "Build the lab with everything else (needs clang 22 for WebAssembly)" OFF)
 option(RAFTLAB_CODEMIRROR "Edit scenarios in the lab with CodeMirror (needs npm)" OFF)
 option(RAFTLAB_INSTALL "Build all libraries and install them with a project that adds this one" OFF)
 
@@ -29,12 +29,14 @@ if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYP
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Debug, Release, RelWithDebInfo or MinSizeRel" FORCE)
 endif()
 set(CMAKE_CXX_EXTENSIONS OFF)
+# No source uses modules, and a scan for them rules out unity builds and compiler caches.
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 # Warnings are errors with the system and the compilers of CI. Others may warn of more, which must
 # not stop a user.
 cmake_host_system_information(RESULT system QUERY DISTRIB_ID DISTRIB_VERSION_ID)
 if(PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_COMPILE_WARNING_AS_ERROR AND
    system STREQUAL "debian;12" AND
-   "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)\\.")
+   "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 16|Clang 22)\\.")
   set(CMAKE_COMPILE_WARNING_AS_ERROR ON)
 endif()
 
@@ -112,6 +114,7 @@ if(RAFTLAB_BUILD_PROGRAM)
                 LINKS grade page hunt explore measure scenario sim check history linear explain
                       trace kv raft
                 PACKAGES CLI11 fmt nlohmann_json)
+  raftlab_own_runtime(raftlab)
   include(RaftlabCommit)
   include(RaftlabSmall)
   include(RaftlabSolution)

@@ -2,12 +2,20 @@
 # `grader` is the default, since raftlab also runs the server's subcommands.
 # docs/installing.md shows their use, and tools/containers.py tests them.
 ARG BASE=debian:bookworm-slim
+ARG CONDA=mambaorg/micromamba:2
 
-FROM ${BASE} AS server-build
+FROM ${CONDA} AS conda
+
+# With micromamba, the scripts fetch a newer GCC and CMake than Debian's.
+FROM ${BASE} AS with-conda
+COPY --from=conda /bin/micromamba /usr/local/bin/
+RUN apt-get -q update && apt-get -q -y install --no-install-recommends ca-certificates
+
+FROM with-conda AS server-build
 WORKDIR /raftlab
 # The packages come first, so that a change to a source does not install them again.
-COPY tools/build_time.sh tools/needs.sh tools/setup.sh tools/
-RUN bash -c 'root=$PWD && source tools/setup.sh && need server'
+COPY tools/build_time.sh tools/conda.sh tools/needs.sh tools/setup.sh tools/
+RUN bash -c 'root=$PWD && source tools/setup.sh && need server && check_versions'
 COPY . .
 RUN ./raftlab serve --help >/dev/null && tools/stage.sh build/release/raftlab-server /stage/server
 

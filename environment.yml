@@ -4,9 +4,9 @@ channels:
   - conda-forge
   - nodefaults
 dependencies:
-  - gxx >=12
+  - gxx >=16
   - binutils
-  - cmake >=3.25
+  - cmake >=4.4
   - ninja
   - cli11
   - fmt

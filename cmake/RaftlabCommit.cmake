@@ -26,7 +26,7 @@ if(NOT CMAKE_SCRIPT_MODE_FILE)
   return()
 endif()
 
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 
 # git(<variable> <argument>...): the output of git, or nothing if it fails or is not there.
 function(git variable)

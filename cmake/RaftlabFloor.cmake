@@ -80,13 +80,19 @@ endfunction()
 
 function(raftlab_warnings target)
   target_compile_options(${target} PRIVATE -Wall -Wextra -Wpedantic)
-  # GCC 12's std::stable_sort uses what is deprecated, of which clang warns in our place.
+  # Debian 12's clang takes that system's libstdc++, whose std::stable_sort uses what is deprecated.
   target_compile_options(
     ${target} PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
-  # GCC 12 takes `"x" + std::string` for a copy of half the address space (GCC bug 105651), and the
-  # move of a std::variant for one of the alternative that it does not hold.
-  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-    target_compile_options(${target} PRIVATE -Wno-restrict -Wno-maybe-uninitialized)
+  # GCC takes a guarded read of a std::optional for a read of an empty one.
+  target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+endfunction()
+
+# Lets a program run on systems whose libstdc++ is older than the compiler's.
+function(raftlab_own_runtime target)
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX -static-libstdc++ RAFTLAB_HAS_STATIC_LIBSTDCXX)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND RAFTLAB_HAS_STATIC_LIBSTDCXX)
+    target_link_options(${target} PRIVATE -static-libstdc++ -static-libgcc)
   endif()
 endfunction()
 

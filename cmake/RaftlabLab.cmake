@@ -1,7 +1,7 @@
 # The lab: a page that runs scenarios itself (src/lab). The target `lab` makes its parts, and the
 # program puts them together: `raftlab lab`. Nothing else needs them, or the packages below.
 #
-#   core.wasm  the core, compiled by clang 19 for WebAssembly, as one source a floor; a lesson can
+#   core.wasm  the core, compiled by clang 22 for WebAssembly, as one source a floor; a lesson can
 #              switch off the rule that mutants/commit-of-earlier-term.patch leaves out
 #   page.js    the script of the page
 #   worker.js  that of its worker, which calls the core, and reads YAML with the package `yaml`
@@ -32,7 +32,7 @@ if(CMAKE_SCRIPT_MODE_FILE AND PATCH)
 endif()
 
 if(CMAKE_SCRIPT_MODE_FILE)
-  cmake_policy(VERSION 3.25)
+  cmake_policy(VERSION 4.4)
   include("${CMAKE_CURRENT_LIST_DIR}/RaftlabBundle.cmake")
   set(ENV{NODE_PATH} "/usr/share/nodejs:${CODEMIRROR}")  # where Debian's packages are, and npm's
   set(ui "${SOURCES}/page/ui")
@@ -62,7 +62,8 @@ endif()
 
 set(folder "${PROJECT_BINARY_DIR}/share/raftlab/lab")
 set(objects "${PROJECT_BINARY_DIR}/lab")
-set(clang ${CMAKE_CXX_COMPILER_LAUNCHER} clang++-19 --target=wasm32-wasi -Oz -flto
+# Debian 12's wasi-libc knows this target only by its deprecated name.
+set(clang ${CMAKE_CXX_COMPILER_LAUNCHER} clang++-22 --target=wasm32-wasi -Wno-deprecated -Oz -flto
           -fno-exceptions -fno-rtti -mbulk-memory -mnontrapping-fptoint)
 
 # Of the system's own headers this one alone.

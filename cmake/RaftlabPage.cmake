@@ -26,7 +26,7 @@ if(NOT CMAKE_SCRIPT_MODE_FILE)
   return()
 endif()
 
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 
 include("${CMAKE_CURRENT_LIST_DIR}/RaftlabBundle.cmake")
 

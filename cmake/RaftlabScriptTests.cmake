@@ -50,6 +50,7 @@ raftlab_script_test(NAME house/readme_refuses SLOW NEEDS ${product}
 raftlab_script_test(NAME house/requirements COMMAND ${RAFTLAB_PYTHON} tools/requirements_test.py)
 raftlab_script_test(NAME house/test_report COMMAND ${RAFTLAB_PYTHON} tools/test_report_test.py)
 raftlab_script_test(NAME house/raftlab_and_dev SLOW COMMAND ${RAFTLAB_PYTHON} tools/house_test.py)
+raftlab_script_test(NAME house/versions SLOW COMMAND ${RAFTLAB_PYTHON} tools/versions_test.py)
 set(lint tools/with_linters.sh ${RAFTLAB_PYTHON} tools/lint.py "${PROJECT_BINARY_DIR}/include")
 # `./dev test --all` lints first, so this finds cached passes. Without the linters, it is the skip.
 raftlab_script_test(NAME house/lint SLOW COMMAND ${lint} --no-analyzer)
@@ -76,8 +77,8 @@ raftlab_script_test(NAME house/fetch_content THOROUGH
 # tests under sanitizers.)
 raftlab_script_test(NAME house/compiles_g++_lower THOROUGH COMMAND tools/compile_test.sh g++ lower)
 raftlab_script_test(NAME house/compiles_g++_bench SLOW COMMAND tools/compile_test.sh g++ bench)
-raftlab_script_test(NAME house/compiles_clang++-19_bench THOROUGH
-                    COMMAND tools/compile_test.sh clang++-19 bench)
+raftlab_script_test(NAME house/compiles_clang++-22_bench THOROUGH
+                    COMMAND tools/compile_test.sh clang++-22 bench)
 
 raftlab_script_test(
   NAME house/compiles_headers_alone THOROUGH
@@ -107,7 +108,7 @@ if(TARGET raftlab_sim)
   add_executable(digests tests/determinism/main.cpp)
   target_link_libraries(digests PRIVATE raftlab_sim_test_support)
   raftlab_warnings(digests)
-  foreach(compiler IN ITEMS g++ clang++-19)
+  foreach(compiler IN ITEMS g++ clang++-22)
     raftlab_script_test(
       NAME determinism/${compiler}_gives_the_same_runs THOROUGH
       COMMAND ${RAFTLAB_PYTHON} tests/determinism/determinism_test.py $<TARGET_FILE:digests>

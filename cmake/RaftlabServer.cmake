@@ -60,6 +60,7 @@ add_executable(raftlab-server src/server_cli/main.cpp)
 target_link_libraries(raftlab-server PRIVATE raftlab_serve raftlab_torment)
 raftlab_link_package(raftlab-server CLI11)
 raftlab_warnings(raftlab-server)
+raftlab_own_runtime(raftlab-server)
 raftlab_cold(raftlab-server -O1 "")
 
 # Tests of these floors include their internal headers, so the packages are public.

@@ -1,7 +1,7 @@
 # Run by cpack when all files of a package are in place: moves and compresses what Debian's policy
 # wants elsewhere, or in another form, than `cmake --install` leaves it.
 
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 if(NOT CPACK_GENERATOR STREQUAL "DEB")
   return()
 endif()

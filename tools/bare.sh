@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs each command of the README on a bare Debian that has git alone: a package that our scripts
-# forget to install cannot hide there. The checkout goes there as it is, uncommitted changes too.
+# Runs each command of the README on a bare Debian that has only git and micromamba: a package that
+# our scripts forget to install cannot hide there. The checkout goes there as it is, uncommitted
+# changes too.
 # `./raftlab cluster` and its clients come last, and get a bare system of their own.
 # usage: bare.sh [RELEASE [COMMAND...]]   The commands take the place of the README's.
 set -euo pipefail
@@ -13,6 +14,7 @@ refuse() { say "$1" && exit "$2"; }
 release=${1:-$release}
 why=$(why_no_bootstrap)
 [[ -z $why ]] || refuse "$why" 3
+command -v micromamba >/dev/null || refuse "micromamba is not installed" 3
 # Mounts in a namespace of our own end with us, however we end.
 if [[ -z ${RAFTLAB_OWN_MOUNTS:-} ]]; then RAFTLAB_OWN_MOUNTS=1 exec unshare --mount "$0" "$@"; fi
 
@@ -97,6 +99,7 @@ say "making a bare Debian ($release); this takes a minute"
 quietly bootstrap "$bare"
 mount_in "$bare"
 quietly inside "$bare" apt-get -q -y install --no-install-recommends git
+quietly add_conda "$bare"
 
 checkout=/checkout
 quietly git clone --no-hardlinks . "$bare$checkout"

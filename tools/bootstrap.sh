@@ -28,6 +28,14 @@ bootstrap() {
     echo "127.0.0.1 localhost" >>"$1/etc/hosts"
 }
 
+# add_conda <folder>: gives that system our micromamba, which fetches a newer GCC and CMake than
+# Debian's, and the certificates that we trust besides Debian's.
+add_conda() {
+  install "$(command -v micromamba)" "$1/bin/micromamba" &&
+    cp -r /usr/local/share/ca-certificates "$1/usr/local/share" &&
+    inside "$1" apt-get -q -y install --no-install-recommends ca-certificates
+}
+
 # inside <folder> <command>...: runs it as root of that system, without our environment.
 inside() {
   system=$1

@@ -50,7 +50,7 @@ compile_probes() {
   for ((i = 0; i < $1; ++i)); do
     printf '%s\n' '#include <'{functional,map,regex}'>' \
       'std::map<std::string, std::function<void()>> table{{"a", [] {}}};' |
-      compiler -std=c++2b -O1 -S -o - -x c++ - >/dev/null 2>&1 &
+      compiler -std=c++23 -O1 -S -o - -x c++ - >/dev/null 2>&1 &
   done
   wait
 }

@@ -7,7 +7,7 @@ from unittest import mock
 
 from house_test import ROOT, Checkout, run
 
-CMAKE = """cmake_minimum_required(VERSION 3.25)
+CMAKE = """cmake_minimum_required(VERSION 4.4)
 project(small LANGUAGES CXX)
 add_executable(unit lib/a.cpp lib/b.cpp lib/main.cpp)
 set_target_properties(unit PROPERTIES UNITY_BUILD ON)

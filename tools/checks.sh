@@ -37,7 +37,7 @@ need_developer_tools() {
   need dev bare bench peers format clang lab cache ||
     say "going on without: tests that need these are skipped"
   if [[ -n $(missing name clang) ]]; then
-    could_not_begin "clang 19 is missing, so the tests cannot run under sanitizers"
+    could_not_begin "clang 22 is missing, so the tests cannot run under sanitizers"
   fi
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# usage: conda.sh helm|control-plane|actionlint|go|redis
+# usage: conda.sh gcc|cmake|node|helm|control-plane|actionlint|go|redis
 # Installs these programs from conda-forge into build/, once, and prints their folder.
 # Exits with 77 if there is no conda.
 set -euo pipefail
@@ -9,12 +9,18 @@ source "$root/tools/setup.sh"
 
 packages=(kubernetes-helm=4)
 case ${1:-} in
+  gcc) packages=("gxx_impl_linux-$(uname -m | sed s/x86_//)=16") ;;
+  cmake) packages=(cmake=4.4) ;;
+  node) packages=(nodejs=26) ;;
   helm) ;;
   control-plane) packages+=(kubernetes-server=1.34 kubernetes-client=1.34 etcd) ;;
   actionlint) packages=(actionlint=1.7) ;;
   go) packages=(go-nocgo=1.26) ;;
   redis) packages=(redis-server=8.8 redis-py=7) ;;
-  *) say "expected helm, control-plane, actionlint, go or redis, not '$*'" && exit 2 ;;
+  *)
+    say "expected gcc, cmake, node, helm, control-plane, actionlint, go or redis, not '$*'"
+    exit 2
+    ;;
 esac
 prefix=$root/build/$1/env
 lock "$1"

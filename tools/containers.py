@@ -3,10 +3,10 @@
 
 usage: sudo tools/containers.py [BASE]
 
-BASE is a folder with a bare Debian 12. Without it, debootstrap makes one. buildah builds the images
-on it, in a temporary folder. The members then run in a network namespace of their own, so they meet
-no server of this machine. Exit codes: 0 all works, 1 a step has failed, 2 bad usage, 3 a tool or a
-right is missing.
+BASE is a folder with a bare Debian 12 and /bin/micromamba. Without it, debootstrap makes one, with
+this machine's micromamba. buildah builds the images on it, in a temporary folder. The members then
+run in a network namespace of their own, so they meet no server of this machine. Exit codes: 0 all
+works, 1 a step has failed, 2 bad usage, 3 a tool or a right is missing.
 """
 
 from __future__ import annotations
@@ -78,7 +78,8 @@ class Images:
         """A later build finds the layers that it shares with an earlier one."""
         flags = ["--target", target, "--tag", target] if target else ["--tag", "default"]
         subprocess.run([*self.buildah, "build", "--isolation", "chroot", "--pull-never", "--layers",
-                        "--build-arg", "BASE=base", *flags, str(ROOT)], check=True)
+                        "--build-arg", "BASE=base", "--build-arg", "CONDA=base", *flags, str(ROOT)],
+                       check=True)
 
 
 class Container:
@@ -211,7 +212,7 @@ def check_grader(images: Images) -> None:
 def bootstrap(system: pathlib.Path) -> pathlib.Path:
     say("making a bare Debian; this takes a minute")
     script = ('. tools/bootstrap.sh; why=$(why_no_bootstrap); [ -z "$why" ] || '
-              '{ echo "$why" >&2; exit 3; }; bootstrap "$0" >/dev/null')
+              '{ echo "$why" >&2; exit 3; }; { bootstrap "$0" && add_conda "$0"; } >/dev/null')
     subprocess.run(["sh", "-c", script, system], cwd=ROOT, check=True)
     return system
 

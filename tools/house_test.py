@@ -23,7 +23,7 @@ int main(int count, char** values) {
   return count > 1 && std::string(values[1]) == "five" ? 5 : 0;
 }
 """
-CMAKE = """cmake_minimum_required(VERSION 3.25)
+CMAKE = """cmake_minimum_required(VERSION 4.4)
 project(small LANGUAGES CXX)
 add_executable(raftlab src/main.cpp)
 """
@@ -219,7 +219,7 @@ class Raftlab(Checkout):
         told = run(self.raftlab, "hunt", path=self.commands(*TOOLS))
         self.assertEqual((told.returncode, told.stdout), (3, ""))
         self.assertIn("this system has no apt-get. Please install", told.stderr)
-        for name in ("CMake 3.25 or later", "Ninja", "GCC 12 or later", "yaml-cpp 0.7"):
+        for name in ("CMake 4.4 or later", "Ninja", "GCC 16 or later", "yaml-cpp 0.7"):
             self.assertIn(f"\n  {name}\n", told.stderr)
 
     def test_without_apt_it_goes_on_if_all_is_there(self):
@@ -240,19 +240,6 @@ class Raftlab(Checkout):
         self.assertEqual(told.stdout, "one <hunt>\n", told.stderr)
         self.assertIn("apt-get install libfmt-dev libyaml-cpp-dev", told.stderr)
 
-    def test_an_old_cmake_is_named_before_the_build(self):
-        tools = self.commands(*TOOLS, "cmake=echo cmake version 3.22.1", "ninja", "g++")
-        told = run(self.raftlab, "hunt", path=tools)
-        self.assertEqual((told.returncode, told.stdout), (3, ""))
-        self.assertIn("needs CMake 3.25 or later, and this is 3.22.1. Please install", told.stderr)
-
-    def test_an_old_compiler_is_named_before_the_build(self):
-        tools = self.commands(*TOOLS, "cmake", "ninja",
-                              f'g++=exec {shutil.which("g++")} "$@" -std=c++20')
-        told = run(self.raftlab, "hunt", path=tools)
-        self.assertEqual((told.returncode, told.stdout), (3, ""))
-        self.assertIn("needs C++23, as in GCC 12 or clang 19 and later, and g++ is: ", told.stderr)
-
     def test_another_compiler_counts_after_a_build_and_may_have_several_words(self):
         self.write("src/word.h", '#ifndef WORD\n#define WORD "one"\n#endif\n')
         self.assertEqual(run(self.raftlab, "hunt").stdout, "one <hunt>\n")
@@ -272,7 +259,7 @@ class Raftlab(Checkout):
         told = run(self.raftlab, "hunt")
         self.assertEqual(told.returncode, 3)
         self.assertIn("nonsense", told.stderr)
-        self.assertNotIn("3.25", told.stderr)
+        self.assertNotIn("needs CMake", told.stderr)
 
     def test_a_failing_apt_says_what_to_do(self):
         tools = self.commands(*TOOLS, "id=echo 0", "apt-get=echo no network; exit 100")

@@ -1,18 +1,19 @@
 # shellcheck shell=bash
 # The packages that the build and the tests need. setup.sh sources this, after it has set PYTHON.
 
-SANITIZERS=/usr/lib/llvm-19/lib/clang/19/include/sanitizer/asan_interface.h
+SANITIZERS=/usr/lib/llvm-22/lib/clang/22/include/sanitizer/asan_interface.h
 FUZZER_HEADER=/usr/lib/llvm-22/lib/clang/22/include/fuzzer/FuzzedDataProvider.h
 WASM=/usr/lib/wasm32-wasi
-WASM_BUILTINS=/usr/lib/llvm-19/lib/clang/19/lib/wasi/libclang_rt.builtins-wasm32.a
+WASM_LLVM=/usr/lib/llvm-22/lib/wasm32-wasi
+WASM_BUILTINS=/usr/lib/llvm-22/lib/clang/22/lib/wasi/libclang_rt.builtins-wasm32.a
 
 # What is needed, a line each: its groups, Debian's package, the sign that it is there (a command, a
 # header in <>, or a module of Python) and its name on other systems. Tests need a real Redis, too:
 # redis-tools has that program, and unlike the package redis-server it starts no service.
 NEEDS="
-base,server cmake         cmake                    CMake 3.25 or later
+base,server cmake         cmake                    CMake 4.4 or later
 base,server ninja-build   ninja                    Ninja
-base,server,solution g++  g++                      GCC 12 or later
+base,server,solution g++  g++                      GCC 16 or later
 base,server libcli11-dev  <CLI/CLI.hpp>            CLI11 2
 base,server libfmt-dev    <fmt/format.h>           {fmt} 9
 base  libyaml-cpp-dev     <yaml-cpp/yaml.h>        yaml-cpp 0.7
@@ -45,21 +46,21 @@ dev   default-jdk-headless javac                   JDK 17
 dev   libgoogle-gson-java /usr/share/java/gson.jar Gson 2.10
 dev   jq                  jq                       jq
 dev   python3-pysyncobj   module:pysyncobj         the Python module pysyncobj 0.3.11
-clang,quick clang-19       clang++-19               clang 19
-clang lld-19               ld.lld-19                lld 19
-clang libclang-rt-19-dev   $SANITIZERS              the sanitizers of clang 19
-clang llvm-19              llvm-symbolizer-19       the symbolizer of LLVM 19
+clang,quick clang-22       clang++-22               clang 22
+clang lld-22               ld.lld-22                lld 22
+clang libclang-rt-22-dev   $SANITIZERS              the sanitizers of clang 22
+clang llvm-22              llvm-symbolizer-22       the symbolizer of LLVM 22
 format clang-format-19    clang-format-19          clang-format 19
 lint  clang-tidy-22       clang-tidy-22            clang-tidy 22
 lint  clang-tools-22      clang-scan-deps-22       clang-scan-deps 22
 lint  libclang-rt-22-dev  $FUZZER_HEADER           the libFuzzer headers of clang 22
 lint  python3-flake8      module:flake8            flake8
 lint  python3-mypy        module:mypy              mypy
-lab   clang-19            clang++-19               clang 19
-lab   lld-19              wasm-ld-19               lld 19
-lab   libclang-rt-19-dev-wasm32 $WASM_BUILTINS     the runtime of clang 19 for WebAssembly
-lab   libc++-19-dev-wasm32 $WASM/libc++.a          libc++ 19 for WebAssembly
-lab   libc++abi-19-dev-wasm32 $WASM/libc++abi.a    libc++abi 19 for WebAssembly
+lab   clang-22            clang++-22               clang 22
+lab   lld-22              wasm-ld-22               lld 22
+lab   libclang-rt-22-dev-wasm32 $WASM_BUILTINS     the runtime of clang 22 for WebAssembly
+lab   libc++-22-dev-wasm32 $WASM_LLVM/libc++.a     libc++ 22 for WebAssembly
+lab   libc++abi-22-dev-wasm32 $WASM_LLVM/libc++abi.a libc++abi 22 for WebAssembly
 lab   wasi-libc           $WASM/libc.a             wasi-libc
 lab   binaryen            wasm-opt                 Binaryen
 lab   node-yaml           /usr/share/nodejs/yaml   the package yaml 2 of npm
@@ -87,7 +88,7 @@ dev   rsync               rsync                    rsync
 dev   openssh-client      ssh                      OpenSSH's client
 dev   chromium-headless-shell chromium-headless-shell Chromium
 dev   firefox-esr         firefox-esr              Firefox ESR
-dev,lint,peers nodejs     node                     Node 18 or later
+dev,lint,peers nodejs     node                     Node.js 26 or later
 dev,lint,peers npm        npm                      npm
 dev   python3-celery      module:celery            Celery 5
 dev   python3-rq          module:rq                RQ 1.13
@@ -107,6 +108,7 @@ dev   libfaketime         /usr/share/doc/libfaketime libfaketime
 dev,peers iproute2        ip                       the program ip
 dev   e2fsprogs           /sbin/mkfs.ext4          mkfs.ext4
 dev   libcpp-httplib-dev  <httplib.h>              cpp-httplib, to build release 0.5.0
+dev   clang-19            clang++-19               clang 19, to build earlier releases
 dev   pkgconf             pkg-config               pkg-config, to build release 0.5.0
 dev   python3-yaml        module:yaml              the Python module yaml
 "

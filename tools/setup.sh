@@ -9,6 +9,7 @@
 # shellcheck disable=SC2034
 readonly CANNOT_SET_UP=3
 readonly OTHER_WAYS="docs/installing.md has other ways: conda, which needs no root, or a container"
+readonly HOW_TO_UPGRADE="Please install a newer one, or micromamba, which then fetches it."
 
 # Debian's own Python, where there is Debian: its modules come as packages. Without that, conda's.
 PYTHON=python3
@@ -25,6 +26,10 @@ source "$root/tools/build_time.sh"
 export CCACHE_SLOPPINESS=${CCACHE_SLOPPINESS:-pch_defines,time_macros}
 export CCACHE_BASEDIR=${CCACHE_BASEDIR:-$root}
 export CCACHE_PCH_EXTSUM=1
+
+# Where `upgrade` puts programs that take the place of the system's older ones.
+readonly UPGRADES=$root/build/upgrades
+if [[ $PATH != "$UPGRADES":* ]]; then PATH=$UPGRADES:$PATH; fi
 
 say() { printf '%s: %s\n' "${0##*/}" "$*" >&2; }
 
@@ -49,20 +54,53 @@ holds() {
     CPATH=${prefixes//://include:}${CPATH:-} compiler "${@:2}" -E -x c++ - >/dev/null 2>&1
 }
 
-has_cxx23() { holds __cpp_lib_expected -std=c++2b -include version; }
+has_recent_compiler() {
+  holds '__cpp_lib_expected && (__GNUC__ >= 16 || __clang_major__ >= 22)' \
+    -std=c++23 -include version
+}
+
+# version_of <program>: nothing if it is missing, or names none.
+version_of() {
+  "$1" --version 2>/dev/null | sed -n '1s/^[^0-9]*\([0-9]*\.[0-9.]*\).*/\1/p' || true
+}
+
+# is_older <program> <major> <minor>
+is_older() {
+  local major minor
+  IFS=. read -r major minor _ <<<"$(version_of "$1")"
+  [[ -n $major ]] && ((major < $2 || (major == $2 && minor < $3)))
+}
+
+# upgrade gcc|cmake|node: puts conda-forge's in the PATH of our scripts. Fails without conda.
+upgrade() {
+  local folder program
+  is_there micromamba || is_there mamba || is_there conda || return
+  say "this system's $1 is too old; fetching a newer one from conda-forge into build/$1"
+  folder=$("$root/tools/conda.sh" "$1") && mkdir -p "$UPGRADES" || return
+  if [[ $1 == gcc ]]; then
+    # It takes the system's libraries, but the system's libstdc++ is too old for its programs.
+    printf '#!/usr/bin/env bash\nexec %q --sysroot=/ -static-libstdc++ -static-libgcc "$@"\n' \
+      "$folder/$(uname -m)-conda-linux-gnu-g++" >"$UPGRADES/g++"
+    chmod +x "$UPGRADES/g++"
+  fi
+  for program in "$folder"/{cmake,cpack,ctest,node,npm}; do
+    if [[ -x $program ]]; then ln -sf "$program" "$UPGRADES"; fi
+  done
+  hash -r
+}
 
 # choose_quick_compiler: for build/small, which clang compiles in half the time. That saves more
-# than its download costs. But another g++ than the system's comes with other libraries, and a
-# build that has begun keeps its compiler.
+# than its download costs. But conda's environments come with other libraries, and a build that has
+# begun keeps its compiler.
 choose_quick_compiler() {
-  if [[ -n ${CXX:-} || $(command -v g++) != /usr/bin/g++ ]] ||
+  if [[ -n ${CXX:-}${CONDA_PREFIX:-} ]] ||
     grep -qs '^RAFTLAB_TOOLS:INTERNAL=g++,' "$root/build/small/CMakeCache.txt"; then
     return
   fi
-  if ! is_there clang++-19 && installs_unasked clang-19; then
+  if ! is_there clang++-22 && installs_unasked clang-22; then
     install_missing quick || say "going on with g++, which takes longer"
   fi
-  if CXX=clang++-19 has_cxx23; then export CXX=clang++-19; fi
+  if CXX=clang++-22 has_recent_compiler; then export CXX=clang++-22; fi
 }
 
 # installs_unasked <package>: whether apt has it, and needs no password for it.
@@ -149,7 +187,10 @@ install_missing() {
 # need <group>...: installs what is missing. Fails if a build cannot begin, having said why.
 need() {
   if has_tools || [[ ${CXX:-g++} != g++ ]]; then check_versions || return; fi
-  install_missing "$@" && return
+  if install_missing "$@"; then
+    if [[ " $* " =~ \ (dev|lint|peers)\  ]]; then check_node || return; fi
+    return 0
+  fi
   if [[ $1 != base && $1 != server ]]; then return 1; fi
   # A library may be where only CMake finds it: with the tools there, CMake has the last word.
   say "$OTHER_WAYS"
@@ -158,21 +199,26 @@ need() {
 
 has_tools() { is_there cmake && is_there ninja && compiler --version >/dev/null 2>&1; }
 
-# Fails if CMake or the compiler is too old, having said what to install.
+# Upgrades CMake and the compiler if they are too old. If it cannot, it says what to install.
 check_versions() {
-  local version old='^([0-2]\.|3\.([0-9]|1[0-9]|2[0-4])\.)'
-  version=$(cmake --version 2>/dev/null | sed -n 's/^cmake.* version //p' || true)
-  if [[ $version =~ $old ]]; then
-    say "Raftlab needs CMake 3.25 or later, and this is $version. Please install a newer one."
-  elif ! has_cxx23; then
+  local version
+  if is_older cmake 4 4 && ! upgrade cmake; then
+    say "Raftlab needs CMake 4.4 or later, and this is $(version_of cmake). $HOW_TO_UPGRADE"
+  elif ! has_recent_compiler && ! { [[ ${CXX:-g++} == g++ ]] && upgrade gcc; }; then
     version=$(compiler --version 2>/dev/null | sed -n 1p || true)
-    say "Raftlab needs C++23, as in GCC 12 or clang 19 and later, and ${CXX:-g++} is:" \
+    say "Raftlab needs GCC 16 or clang 22, or a later one, and ${CXX:-g++} is:" \
       "${version:-missing}"
-    say "Please install a newer compiler, and name it, such as: CXX=g++-12 $0 ..."
+    say "$HOW_TO_UPGRADE To name a compiler: CXX=g++-16 $0 ..."
   else
     return 0
   fi
   say "$OTHER_WAYS"
+  return 1
+}
+
+check_node() {
+  if ! is_older node 26 0 || upgrade node; then return; fi
+  say "the tests need Node.js 26 or later, and this is $(version_of node). $HOW_TO_UPGRADE"
   return 1
 }
 

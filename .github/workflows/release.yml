@@ -57,7 +57,9 @@ jobs:
           apt-get -q -y install --no-install-recommends ca-certificates git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
-      - uses: azure/setup-helm@v5
+      - uses: mamba-org/setup-micromamba@v3  # for tools/conda.sh
+        with:
+          init-shell: none
       - run: ./dev release
         env:
           CHART_IMAGE: ${{ needs.names.outputs.image }}-server

@@ -1,6 +1,6 @@
 # Somebody else's project that uses an installed Raftlab, or its sources. tools/install_test.sh
 # and tools/fetch_content_test.sh build and run it.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(consumer LANGUAGES CXX)
 if(LINEAR_ALONE)
   find_package(raftlab 0.1 REQUIRED COMPONENTS linear)

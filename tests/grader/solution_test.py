@@ -105,9 +105,9 @@ class Solution(unittest.TestCase):
             self.assertEqual((done.returncode, done.stdout), (1, ""))
             self.assertIn("./raft 7", done.stderr)
 
-    @unittest.skipUnless(shutil.which("clang++-19"), "clang 19 is missing (clang-19)")
+    @unittest.skipUnless(shutil.which("clang++-22"), "clang 22 is missing (clang-22)")
     def test_with_clang(self):
-        self.follow_the_readme("clang++-19")
+        self.follow_the_readme("clang++-22")
 
     def test_its_node_passes_the_grader_strictly(self):
         self.output(f"g++ -std=c++20 -O1 -Wall -Wextra -o reference '{GRADING}/cpp/reference.cpp'")

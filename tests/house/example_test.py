@@ -10,7 +10,7 @@ from tools.house_test import Checkout, run  # noqa: E402
 
 MARK = mark(tier=SLOW)
 
-CMAKE = """cmake_minimum_required(VERSION 3.25)
+CMAKE = """cmake_minimum_required(VERSION 4.4)
 project(small LANGUAGES CXX)
 add_library(library OBJECT src/library.cpp)
 link_libraries(library)

@@ -27,7 +27,7 @@ class Mutants(Cli):
         sources = sorted(each.name for each in core.glob("*.cpp") if "_test" not in each.name)
         self.file("core.cpp", "".join(f'#include "raft/{each}"\n' for each in sources))
         cache = ["ccache"] if shutil.which("ccache") else []
-        self.call(0, *cache, compiler(), "-std=c++2b", "-w", "-Isrc", "-c", "core.cpp")
+        self.call(0, *cache, compiler(), "-std=c++23", "-w", "-Isrc", "-c", "core.cpp")
         build = pathlib.Path(PROGRAM).parent
         libraries = [each for each in sorted(build.glob("libraftlab_*.a"))
                      if not re.search("_raft|_test", each.name)]

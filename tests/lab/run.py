@@ -17,13 +17,13 @@ import sys
 
 SKIPPED = 77
 NEEDED = {
-    "clang++-19": "clang 19",
-    "wasm-ld-19": "lld 19",
+    "clang++-22": "clang 22",
+    "wasm-ld-22": "lld 22",
     "wasm-opt": "Binaryen",
-    "/usr/lib/wasm32-wasi/libc++.a": "libc++ 19 for WebAssembly",
+    "/usr/lib/llvm-22/lib/wasm32-wasi/libc++.a": "libc++ 22 for WebAssembly",
     "/usr/lib/wasm32-wasi/libc.a": "wasi-libc",
     "/usr/share/nodejs/yaml/package.json": "node-yaml",
-    "node": "Node 18 or later",
+    "node": "Node.js 26 or later",
 }
 
 PARTS = ("core.wasm", "page.js", "worker.js", "start.js", "hashes")

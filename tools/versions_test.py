@@ -1,0 +1,49 @@
+"""Tries ./raftlab and ./dev with a compiler, CMake or Node.js that is too old."""
+
+import shutil
+import unittest
+
+from house_test import TOOLS, Checkout, run
+
+OLD_COMPILER = f'g++=exec {shutil.which("g++")} "$@" -U__GNUC__ -D__GNUC__=15'
+
+
+class Versions(Checkout):
+    def test_an_old_cmake_is_named_before_the_build(self):
+        tools = self.commands(*TOOLS, "cmake=echo cmake version 4.3.9", "ninja", "g++")
+        told = run(self.raftlab, "hunt", path=tools)
+        self.assertEqual((told.returncode, told.stdout), (3, ""))
+        self.assertIn("needs CMake 4.4 or later, and this is 4.3.9. Please install", told.stderr)
+
+    def test_an_old_compiler_is_named_before_the_build(self):
+        tools = self.commands(*TOOLS, "cmake", "ninja", OLD_COMPILER)
+        told = run(self.raftlab, "hunt", path=tools)
+        self.assertEqual((told.returncode, told.stdout), (3, ""))
+        self.assertIn("needs GCC 16 or clang 22, or a later one, and g++ is: ", told.stderr)
+
+    def test_conda_replaces_an_old_cmake_and_an_old_compiler_once(self):
+        cmake, gxx = shutil.which("cmake"), shutil.which("g++")
+        tools = self.commands(
+            *TOOLS, "ninja", "as", "ld", "chmod", "ln", "uname", "cmake=echo cmake version 3.25.1",
+            OLD_COMPILER, f'''micromamba=mkdir -p "$4/bin" && case $8 in
+              cmake=*) ln -s {cmake} "$4/bin" ;;
+              gxx*) ln -s {gxx} "$4/bin/$(uname -m)-conda-linux-gnu-g++" ;;
+            esac''')
+        told = run(self.raftlab, "hunt", path=tools)
+        self.assertEqual(told.stdout, "one <hunt>\n", told.stderr)
+        self.assertEqual(told.stderr.count("fetching a newer one"), 2, told.stderr)
+        (self.root / "src/main.cpp").touch()
+        told = run(self.raftlab, "hunt", path=tools)
+        self.assertEqual(told.stdout, "one <hunt>\n", told.stderr)
+        self.assertNotIn("fetching", told.stderr)
+
+    def test_an_old_node_is_named_before_the_lint(self):
+        tools = self.commands(*TOOLS, "cmake", "ninja", "g++", "id=echo 0", "apt-get=exit 0",
+                              "node=echo v25.9.0")
+        told = run(self.root / "dev", "lint", path=tools)
+        self.assertEqual(told.returncode, 3)
+        self.assertIn("need Node.js 26 or later, and this is 25.9.0. Please install", told.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
