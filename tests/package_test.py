@@ -111,9 +111,8 @@ class Contents(Package):
         for library in ("libc6 (>=", "zlib1g", "libedit2", "libssl3", "libhttp-parser",
                         "ca-certificates"):
             self.assertIn(library, self.field("Depends"))
-        self.assertNotRegex(self.field("Depends"), "fmt|yaml", "the next Debian has other ones")
+        self.assertNotRegex(self.field("Depends"), "fmt|yaml|stdc", "Debian has other versions")
         self.assertNotIn("lua", self.field("Depends"), "Lua is linked statically")
-        self.assertNotIn("libstdc++", self.field("Depends"), "Debian's is older than GCC 16's")
         self.assertRegex(self.field("Version"), r"^\d+\.\d+\.\d+-\d+$")
 
     def test_no_file_names_the_place_where_it_was_built(self):

@@ -99,7 +99,7 @@ say "making a bare Debian ($release); this takes a minute"
 quietly bootstrap "$bare"
 mount_in "$bare"
 quietly inside "$bare" apt-get -q -y install --no-install-recommends git
-quietly add_conda "$bare"
+quietly add_sources "$bare"
 
 checkout=/checkout
 quietly git clone --no-hardlinks . "$bare$checkout"

@@ -7,7 +7,8 @@ PATH=$PATH:/usr/sbin:/sbin
 own=$(. /etc/os-release && [ "$ID" = debian ] && echo "${VERSION_CODENAME:-}") || own=
 release=$own
 
-mirror() { apt-get indextargets --format "\$(REPO_URI)" "Codename: $own" | head -n 1; }
+# mirror [-security]
+mirror() { apt-get indextargets --format "\$(REPO_URI)" "Codename: $own${1:-}" | head -n 1; }
 
 # Prints what keeps bootstrap from working here, or nothing.
 why_no_bootstrap() {
@@ -28,10 +29,12 @@ bootstrap() {
     echo "127.0.0.1 localhost" >>"$1/etc/hosts"
 }
 
-# add_conda <folder>: gives that system our micromamba, which fetches a newer GCC and CMake than
-# Debian's, and the certificates that we trust besides Debian's.
-add_conda() {
-  install "$(command -v micromamba)" "$1/bin/micromamba" &&
+# add_sources <folder>: gives that system what it fetches compilers with. Debian 12's clang 22 is
+# among the security updates, which an installer enables, too. micromamba needs our certificates.
+add_sources() {
+  echo "deb $(mirror -security) $release-security main" >>"$1/etc/apt/sources.list" &&
+    inside "$1" apt-get -q update &&
+    install "$(command -v micromamba)" "$1/bin/micromamba" &&
     cp -r /usr/local/share/ca-certificates "$1/usr/local/share" &&
     inside "$1" apt-get -q -y install --no-install-recommends ca-certificates
 }

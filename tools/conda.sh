@@ -7,6 +7,32 @@ root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd)
 # shellcheck source=tools/setup.sh
 source "$root/tools/setup.sh"
 
+# The wrapper finds the compiler from its own place, so that a checkout can move.
+wrap_gcc() {
+  local compiler
+  compiler=$(uname -m)-conda-linux-gnu-g++
+  # Programs would look for libraries here first, and load conda's zlib.
+  sed -i 's/ *%{!static:-rpath [^}]*}//' "$("$prefix/bin/$compiler" -print-file-name=specs)"
+  cat >"$folder/g++" <<END
+#!/bin/sh
+# With the system's libraries, except for its old libstdc++. No assertion names this folder.
+prefix=\$(cd -P "\${0%/*}/.." && pwd)
+exec "\$prefix/bin/$compiler" --sysroot=/ -static-libstdc++ -static-libgcc \\
+  -fmacro-prefix-map="\$prefix/=" "\$@"
+END
+  chmod +x "$folder/g++"
+}
+
+# These go first in a PATH, so their folder lacks what comes with them, such as another openssl.
+set_apart() {
+  mkdir "$folder"
+  case $1 in
+    gcc) wrap_gcc ;;
+    cmake) ln -s ../bin/{cmake,cpack,ctest} "$folder" ;;
+    node) ln -s ../bin/{node,npm} "$folder" ;;
+  esac
+}
+
 packages=(kubernetes-helm=4)
 case ${1:-} in
   gcc) packages=("gxx_impl_linux-$(uname -m | sed s/x86_//)=16") ;;
@@ -23,12 +49,16 @@ case ${1:-} in
     ;;
 esac
 prefix=$root/build/$1/env
+folder=$prefix/bin
+if [[ $1 =~ ^(gcc|cmake|node)$ ]]; then folder=$prefix/apart; fi
 lock "$1"
 if ! grep -qsxF "${packages[*]}" "$prefix/installed"; then
   conda=$(command -v micromamba || command -v mamba || command -v conda) || exit 77
+  say "fetching ${packages[*]} from conda-forge into build/$1"
   rm -rf "$prefix"
   quietly "$root/build/$1/install.log" "$conda" create --yes --prefix "$prefix" \
     --override-channels --channel conda-forge "${packages[@]}"
+  if [[ ! -d $folder ]]; then set_apart "$1"; fi
   echo "${packages[*]}" >"$prefix/installed"
 fi
-echo "$prefix/bin"
+echo "$folder"

@@ -212,7 +212,7 @@ def check_grader(images: Images) -> None:
 def bootstrap(system: pathlib.Path) -> pathlib.Path:
     say("making a bare Debian; this takes a minute")
     script = ('. tools/bootstrap.sh; why=$(why_no_bootstrap); [ -z "$why" ] || '
-              '{ echo "$why" >&2; exit 3; }; { bootstrap "$0" && add_conda "$0"; } >/dev/null')
+              '{ echo "$why" >&2; exit 3; }; { bootstrap "$0" && add_sources "$0"; } >/dev/null')
     subprocess.run(["sh", "-c", script, system], cwd=ROOT, check=True)
     return system
 

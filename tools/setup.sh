@@ -27,10 +27,6 @@ export CCACHE_SLOPPINESS=${CCACHE_SLOPPINESS:-pch_defines,time_macros}
 export CCACHE_BASEDIR=${CCACHE_BASEDIR:-$root}
 export CCACHE_PCH_EXTSUM=1
 
-# Where `upgrade` puts programs that take the place of the system's older ones.
-readonly UPGRADES=$root/build/upgrades
-if [[ $PATH != "$UPGRADES":* ]]; then PATH=$UPGRADES:$PATH; fi
-
 say() { printf '%s: %s\n' "${0##*/}" "$*" >&2; }
 
 cores() { nproc 2>/dev/null || getconf _NPROCESSORS_ONLN; }
@@ -71,22 +67,10 @@ is_older() {
   [[ -n $major ]] && ((major < $2 || (major == $2 && minor < $3)))
 }
 
-# upgrade gcc|cmake|node: puts conda-forge's in the PATH of our scripts. Fails without conda.
+# upgrade gcc|cmake|node: takes conda-forge's for the rest of this script. Fails without conda.
 upgrade() {
-  local folder program
-  is_there micromamba || is_there mamba || is_there conda || return
-  say "this system's $1 is too old; fetching a newer one from conda-forge into build/$1"
-  folder=$("$root/tools/conda.sh" "$1") && mkdir -p "$UPGRADES" || return
-  if [[ $1 == gcc ]]; then
-    # It takes the system's libraries, but the system's libstdc++ is too old for its programs.
-    printf '#!/usr/bin/env bash\nexec %q --sysroot=/ -static-libstdc++ -static-libgcc "$@"\n' \
-      "$folder/$(uname -m)-conda-linux-gnu-g++" >"$UPGRADES/g++"
-    chmod +x "$UPGRADES/g++"
-  fi
-  for program in "$folder"/{cmake,cpack,ctest,node,npm}; do
-    if [[ -x $program ]]; then ln -sf "$program" "$UPGRADES"; fi
-  done
-  hash -r
+  local folder
+  folder=$("$root/tools/conda.sh" "$1") && PATH=$folder:$PATH
 }
 
 # choose_quick_compiler: for build/small, which clang compiles in half the time. That saves more
@@ -186,12 +170,17 @@ install_missing() {
 
 # need <group>...: installs what is missing. Fails if a build cannot begin, having said why.
 need() {
+  if [[ $1 == base || $1 == server ]]; then need_to_build "$@"; else install_missing "$@"; fi ||
+    return
+  if [[ " $* " =~ \ (dev|lint|peers)\  ]]; then check_node; fi
+}
+
+need_to_build() {
   if has_tools || [[ ${CXX:-g++} != g++ ]]; then check_versions || return; fi
   if install_missing "$@"; then
-    if [[ " $* " =~ \ (dev|lint|peers)\  ]]; then check_node || return; fi
-    return 0
+    check_versions
+    return
   fi
-  if [[ $1 != base && $1 != server ]]; then return 1; fi
   # A library may be where only CMake finds it: with the tools there, CMake has the last word.
   say "$OTHER_WAYS"
   has_tools && say "going on, in case that CMake finds the libraries elsewhere"
@@ -208,7 +197,8 @@ check_versions() {
     version=$(compiler --version 2>/dev/null | sed -n 1p || true)
     say "Raftlab needs GCC 16 or clang 22, or a later one, and ${CXX:-g++} is:" \
       "${version:-missing}"
-    say "$HOW_TO_UPGRADE To name a compiler: CXX=g++-16 $0 ..."
+    say "Please install a newer one, and name it, such as: CXX=g++-16 $0 ..."
+    say "If CXX is not set, micromamba is enough, which then fetches it."
   else
     return 0
   fi
@@ -253,8 +243,8 @@ tell_failure() {
   free=$(df -Pm "$root/build" 2>/dev/null | sed -n '2s/.* \([0-9][0-9]*\)  *[0-9]*%.*/\1/p')
   if [[ ${free:-1000} -lt 10 ]] || grep -qE 'No space left|quota exceeded' "$log"; then
     say "a disk is full. The program needs 300 MB in $root/build, all tests need 2 GB,"
-    say "and the compiler needs room in ${TMPDIR:-/tmp}. Make room and run this again:"
-    say "it continues where it stopped."
+    say "a fetched GCC and CMake 1.2 GB, and the compiler needs room in ${TMPDIR:-/tmp}."
+    say "Make room and run this again: it continues where it stopped."
   elif grep -qE 'Killed signal|out of memory|virtual memory exhausted' "$log"; then
     say "the compiler ran out of memory. To compile one source at a time, run this again with"
     say "CMAKE_BUILD_PARALLEL_LEVEL=1 in the environment."

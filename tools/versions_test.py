@@ -25,15 +25,18 @@ class Versions(Checkout):
         cmake, gxx = shutil.which("cmake"), shutil.which("g++")
         tools = self.commands(
             *TOOLS, "ninja", "as", "ld", "chmod", "ln", "uname", "cmake=echo cmake version 3.25.1",
-            OLD_COMPILER, f'''micromamba=mkdir -p "$4/bin" && case $8 in
-              cmake=*) ln -s {cmake} "$4/bin" ;;
-              gxx*) ln -s {gxx} "$4/bin/$(uname -m)-conda-linux-gnu-g++" ;;
-            esac''')
+            OLD_COMPILER, f'''micromamba=mkdir -p "$4/bin" && cd "$4/bin" && case $8 in
+              cmake=*) ln -s {cmake} . ;;
+              gxx*) echo "-m64 %{{!static:-rpath $4/lib}}" >../specs
+                ln -s {self.place}/bin/new-g++ "$(uname -m)-conda-linux-gnu-g++" ;;
+            esac''',
+            f'new-g++=case $1 in *=specs) echo "${{0%/*}}/../specs";; *) exec {gxx} "$@";; esac')
         told = run(self.raftlab, "hunt", path=tools)
         self.assertEqual(told.stdout, "one <hunt>\n", told.stderr)
-        self.assertEqual(told.stderr.count("fetching a newer one"), 2, told.stderr)
-        (self.root / "src/main.cpp").touch()
-        told = run(self.raftlab, "hunt", path=tools)
+        self.assertEqual(told.stderr.count("from conda-forge"), 2, told.stderr)
+        self.assertEqual((self.root / "build/gcc/env/specs").read_text(), "-m64\n")
+        moved = self.root.rename(self.place / "elsewhere")
+        told = run(moved / "raftlab", "hunt", path=tools)
         self.assertEqual(told.stdout, "one <hunt>\n", told.stderr)
         self.assertNotIn("fetching", told.stderr)
 
