@@ -21,7 +21,8 @@ unit=build/checks/$what-${compiler##*/}.cpp
 set -- -std=c++23 -c -fsyntax-only -Wall -Wextra -Wpedantic -Werror -I src -x c++
 case $compiler in
   # GCC 12's std::stable_sort uses what is deprecated, of which clang warns in our place.
-  clang*) set -- "$@" -Wno-deprecated-declarations ;;
+  # Only ccache needs the -c.
+  clang*) set -- "$@" -Wno-deprecated-declarations -Wno-unused-command-line-argument ;;
 esac
 case $what in
   lower)
