@@ -30,6 +30,10 @@ raftlab_bench_program(sim_bench sim_bench.cpp simulated_cluster.cpp
 
 raftlab_bench_program(linearizability_bench linearizability_bench.cpp histories.cpp
                       LINKS raftlab::linear benchmark::benchmark)
+# Google Benchmark's macros use __COUNTER__.
+foreach(target IN ITEMS core_bench sim_bench linearizability_bench)
+  target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>)
+endforeach()
 raftlab_bench_program(linearizability_work linearizability_work.cpp histories.cpp
                       LINKS raftlab::linear)
 
