@@ -65,7 +65,9 @@ endif()
 include(RaftlabPublish)
 # Our sources say #include "raft/log.h", others <raftlab/raft/log.h> (cmake/RaftlabPublish.cmake).
 # Ours come first: a project that adds this one may have a folder `raft`, too.
-include_directories(BEFORE "${PROJECT_SOURCE_DIR}/src")
+set(RAFTLAB_PARTS core laboratory library server)
+list(TRANSFORM RAFTLAB_PARTS PREPEND "${PROJECT_SOURCE_DIR}/src/")
+include_directories(BEFORE ${RAFTLAB_PARTS})
 
 # The tower. A floor names all floors below it along the lines of the design, and links those that
 # have sources; tools/tidy.py holds the includes to the same lines.

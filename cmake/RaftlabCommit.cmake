@@ -21,7 +21,6 @@ if(NOT CMAKE_SCRIPT_MODE_FILE)
     VERBATIM)
   # In a target of its own: the sources of a target that runs a command wait for all that it links.
   add_library(raftlab_commit OBJECT "${written}")
-  target_include_directories(raftlab_commit PRIVATE "${PROJECT_SOURCE_DIR}/src")
   target_sources(raftlab_cli PRIVATE $<TARGET_OBJECTS:raftlab_commit>)
   return()
 endif()

@@ -1,4 +1,4 @@
-# One floor of the tower: src/<name>/ becomes the static library raftlab::<name>, and
+# One floor of the tower: src/<part>/<name>/ becomes the static library raftlab::<name>, and
 #
 #   *_test.cpp            go to the GoogleTest program <name>_test;
 #   *_test_support.cpp    go to a library that the tests of this floor and of those above it link;
@@ -29,6 +29,14 @@ set(RAFTLAB_PACKAGE_ZLIB ZLIB::ZLIB zlib1g-dev)
 set(RAFTLAB_NAMESPACE_fmt fmt)
 set(RAFTLAB_NAMESPACE_nlohmann_json nlohmann)
 set(RAFTLAB_NAMESPACE_CLI11 CLI)
+
+# raftlab_folder_of(<variable> <floor>): its folder, in whichever part of src/ has it.
+function(raftlab_folder_of variable floor)
+  find_path(folder_of_floor ${floor}/ PATHS ${RAFTLAB_PARTS} REQUIRED NO_CACHE NO_DEFAULT_PATH
+                                      NO_CMAKE_FIND_ROOT_PATH)
+  cmake_path(APPEND folder_of_floor ${floor})
+  set(${variable} "${folder_of_floor}" PARENT_SCOPE)
+endfunction()
 
 # raftlab_archive_beside(<variable> <library>): the static library beside it, if there is one.
 function(raftlab_archive_beside variable library)
@@ -120,7 +128,7 @@ endfunction()
 function(raftlab_floor name)
   cmake_parse_arguments(PARSE_ARGV 1 floor "INSTALL;COLD" "COMPONENT;EXPORT;PROGRAM"
                         "HOT;SPLIT;LINKS;TEST_LINKS;PACKAGES;REQUIRES")
-  set(folder "${PROJECT_SOURCE_DIR}/src/${name}")
+  raftlab_folder_of(folder ${name})
   file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.cpp" "${folder}/*/*.cpp")
   file(GLOB headers CONFIGURE_DEPENDS "${folder}/*.h" "${folder}/*/*.h")
   set(tests ${sources})
@@ -146,7 +154,7 @@ function(raftlab_floor name)
     ${library} INTERFACE "$<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/include>"
                          "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
   raftlab_warnings(${library})
-  # Assertions name their source as src/raft/log.cpp, wherever the sources stand.
+  # Assertions name their source as src/core/raft/log.cpp, wherever the sources stand.
   target_compile_options(${library} PRIVATE "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
   set(as_one ON)
   if(name IN_LIST RAFTLAB_APART)

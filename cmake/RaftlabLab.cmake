@@ -1,4 +1,4 @@
-# The lab: a page that runs scenarios itself (src/lab). The target `lab` makes its parts, and the
+# The lab: a page that runs scenarios itself (lab/). The target `lab` makes its parts, and the
 # program puts them together: `raftlab lab`. Nothing else needs them, or the packages below.
 #
 #   core.wasm  the core, compiled by clang 22 for WebAssembly, as one source a floor; a lesson can
@@ -27,7 +27,7 @@ if(CMAKE_SCRIPT_MODE_FILE AND PATCH)
   string(REPLACE "${line}\n" "  extern bool countsOldEntries; if (!countsOldEntries)${line}\n" rules
                  "${rules}")
   # Assertions name the source, not this copy.
-  file(WRITE "${WRITTEN}" "#line 1 \"src/raft/rules.cpp\"\n${rules}")
+  file(WRITE "${WRITTEN}" "#line 1 \"src/core/raft/rules.cpp\"\n${rules}")
   return()
 endif()
 
@@ -35,17 +35,17 @@ if(CMAKE_SCRIPT_MODE_FILE)
   cmake_policy(VERSION 4.4)
   include("${CMAKE_CURRENT_LIST_DIR}/RaftlabBundle.cmake")
   set(ENV{NODE_PATH} "/usr/share/nodejs:${CODEMIRROR}")  # where Debian's packages are, and npm's
-  set(ui "${SOURCES}/page/ui")
+  set(ui "${SOURCES}/laboratory/page/ui")
   if(CODEMIRROR)
     # A copy of the page's sources, in which the field for the scenario's text is another one.
     set(ui "${WRITTEN}/ui")
     file(REMOVE_RECURSE "${ui}")
-    file(COPY "${SOURCES}/page/ui/" DESTINATION "${ui}" PATTERN field.ts EXCLUDE)
-    file(COPY "${SOURCES}/lab/codemirror/" DESTINATION "${ui}")
+    file(COPY "${SOURCES}/laboratory/page/ui/" DESTINATION "${ui}" PATTERN field.ts EXCLUDE)
+    file(COPY "${SOURCES}/laboratory/lab/codemirror/" DESTINATION "${ui}")
   endif()
-  bundled(worker "${SOURCES}/lab/ui/worker.ts")
+  bundled(worker "${SOURCES}/laboratory/lab/ui/worker.ts")
   bundled(page "${ui}/lab.ts")
-  bundled(start "${SOURCES}/page/ui/start.ts")
+  bundled(start "${SOURCES}/laboratory/page/ui/start.ts")
   file(REMOVE_RECURSE "${WRITTEN}/ui")
   # This script alone stands in the page as readable text.
   file(READ "${SOURCES}/../LICENSE" license)
@@ -77,19 +77,19 @@ set(left_out _test _test_support /main scenario/yaml page/diagram page/html
 list(JOIN left_out "|" left_out)
 
 # A copy of this source has the switch.
-set(rules "${PROJECT_SOURCE_DIR}/src/raft/rules.cpp")
+set(rules "${PROJECT_SOURCE_DIR}/src/core/raft/rules.cpp")
 set(patch "${PROJECT_SOURCE_DIR}/mutants/commit-of-earlier-term.patch")
 add_custom_command(
   OUTPUT "${objects}/rules.cpp"
   COMMAND "${CMAKE_COMMAND}" "-DPATCH=${patch}" "-DRULES=${rules}"
           "-DWRITTEN=${objects}/rules.cpp" -P "${CMAKE_CURRENT_LIST_FILE}"
   DEPENDS "${CMAKE_CURRENT_LIST_FILE}" "${patch}" "${rules}"
-  COMMENT "Adding the lab's switch to src/raft/rules.cpp"
+  COMMENT "Adding the lab's switch to src/core/raft/rules.cpp"
   VERBATIM)
 
 set(linked "")
 foreach(floor IN ITEMS raft kv text linear trace explain spec sim check scenario measure page lab)
-  file(GLOB sources CONFIGURE_DEPENDS "src/${floor}/*.cpp" "src/${floor}/*/*.cpp")
+  file(GLOB sources CONFIGURE_DEPENDS "src/*/${floor}/*.cpp" "src/*/${floor}/*/*.cpp")
   list(FILTER sources EXCLUDE REGEX "(${left_out})\\.cpp$")
   set(generated "")
   if(floor STREQUAL raft)
@@ -98,8 +98,8 @@ foreach(floor IN ITEMS raft kv text linear trace explain spec sim check scenario
   elseif(floor STREQUAL scenario)
     list(APPEND sources "${RAFTLAB_MANUAL_SOURCE}")
   elseif(floor STREQUAL measure)
-    set(sources "${PROJECT_SOURCE_DIR}/src/measure/distribution.cpp"
-                "${PROJECT_SOURCE_DIR}/src/measure/measured_run.cpp")
+    set(sources "${PROJECT_SOURCE_DIR}/src/laboratory/measure/distribution.cpp"
+                "${PROJECT_SOURCE_DIR}/src/laboratory/measure/measured_run.cpp")
   endif()
   list(TRANSFORM sources REPLACE "(.+)" "#include \"\\1\"\n")
   string(CONCAT text ${sources})
@@ -108,7 +108,8 @@ foreach(floor IN ITEMS raft kv text linear trace explain spec sim check scenario
     OUTPUT "${objects}/${floor}.o"
     COMMAND
       ${clang} -std=c++23 "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=" -I
-      "${PROJECT_SOURCE_DIR}/src" -isystem "${objects}/include" -MD -MF "${objects}/${floor}.d" -c
+      "${PROJECT_SOURCE_DIR}/src/core" -I "${PROJECT_SOURCE_DIR}/src/laboratory"
+      -isystem "${objects}/include" -MD -MF "${objects}/${floor}.d" -c
       "${objects}/${floor}.cpp" -o "${objects}/${floor}.o"
     DEPENDS "${objects}/${floor}.cpp" ${generated}
     DEPFILE "${objects}/${floor}.d"
@@ -130,7 +131,8 @@ add_custom_command(
 
 # raftlab_lab_scripts(<folder> [<packages>]): writes them there. With npm's packages, a person edits
 # scenarios with CodeMirror.
-file(GLOB scripts CONFIGURE_DEPENDS src/page/ui/*.ts src/lab/ui/*.ts src/lab/codemirror/*.ts)
+file(GLOB scripts CONFIGURE_DEPENDS src/laboratory/page/ui/*.ts src/laboratory/lab/ui/*.ts
+                                    src/laboratory/lab/codemirror/*.ts)
 function(raftlab_lab_scripts folder)
   add_custom_command(
     OUTPUT "${folder}/page.js" "${folder}/worker.js" "${folder}/start.js" "${folder}/hashes"
@@ -146,7 +148,7 @@ endfunction()
 # Packages of npm, for RAFTLAB_CODEMIRROR and its test alone.
 set(codemirror "${objects}/codemirror")
 set(packages "${codemirror}/node_modules")
-set(locked "${PROJECT_SOURCE_DIR}/src/lab/codemirror")
+set(locked "${PROJECT_SOURCE_DIR}/src/laboratory/lab/codemirror")
 file(MAKE_DIRECTORY "${codemirror}")
 add_custom_command(
   OUTPUT "${packages}"

@@ -1,5 +1,5 @@
 # Compiles the glossary and the FAQ into the library, so that `why` answers from them wherever it
-# runs (src/scenario/language/manual.h).
+# runs (src/laboratory/scenario/language/manual.h).
 
 set(RAFTLAB_MANUAL_SOURCE "${PROJECT_BINARY_DIR}/manual_pages.cpp")
 foreach(page IN ITEMS glossary questions)

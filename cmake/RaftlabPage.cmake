@@ -1,4 +1,4 @@
-# The page that shows a run: esbuild makes one script of src/page/ui/*.ts and one style of *.css,
+# The page that shows a run: esbuild makes one script of page/ui/*.ts and one style of *.css,
 # and they become a source of raftlab_page.
 #
 # Included by CMakeLists.txt, this file adds that source. Run by the build as a script, it writes
@@ -10,7 +10,7 @@ if(NOT CMAKE_SCRIPT_MODE_FILE)
     message(FATAL_ERROR "raftlab_page needs esbuild, which was not found. Install it (Debian: "
                         "apt-get install esbuild) or turn RAFTLAB_BUILD_PROGRAM off.")
   endif()
-  set(folder "${PROJECT_SOURCE_DIR}/src/page/ui")
+  set(folder "${PROJECT_SOURCE_DIR}/src/laboratory/page/ui")
   set(written "${PROJECT_BINARY_DIR}/page_ui.cpp")
   file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.ts" "${folder}/*.css")
   add_custom_command(
@@ -21,7 +21,6 @@ if(NOT CMAKE_SCRIPT_MODE_FILE)
     COMMENT "Bundling the page"
     VERBATIM)
   add_library(raftlab_page_ui OBJECT "${written}")
-  target_include_directories(raftlab_page_ui PRIVATE "${PROJECT_SOURCE_DIR}/src")
   target_sources(raftlab_page PRIVATE $<TARGET_OBJECTS:raftlab_page_ui>)
   return()
 endif()

@@ -62,7 +62,7 @@ if(TARGET raftlab_runtime)
   target_link_libraries(raftlab_runtime PRIVATE OpenSSL::SSL PUBLIC Threads::Threads)
 endif()
 if(TARGET runtime_test)
-  # See src/runtime/system_calls_test.cpp.
+  # See src/library/runtime/system_calls_test.cpp.
   foreach(call IN ITEMS fsync fdatasync mkdir renameat unlinkat pread pwrite fstatvfs)
     target_link_options(runtime_test PRIVATE LINKER:--wrap=${call})
   endforeach()

@@ -132,7 +132,7 @@ if(TARGET raftlab)
   list(APPEND writers_of_facts $<TARGET_FILE:raftlab>)
 endif()
 raftlab_script_test(NAME trace/json_fits_its_schema
-                    COMMAND ${RAFTLAB_PYTHON} src/trace/json_schema_test.py
+                    COMMAND ${RAFTLAB_PYTHON} src/core/trace/json_schema_test.py
                             ${writers_of_facts})
 if(TARGET raftlab)
   raftlab_script_test(

@@ -48,14 +48,14 @@ if(lacks OR NOT RAFTLAB_BUILD_RUNTIME)
 endif()
 
 raftlab_floor(redis SPLIT commands LINKS machine raft TEST_LINKS text)
-file(GLOB member CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/src/serve"
-     "${PROJECT_SOURCE_DIR}/src/serve/member/*.cpp")
+file(GLOB member CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/src/server/serve"
+     "${PROJECT_SOURCE_DIR}/src/server/serve/member/*.cpp")
 raftlab_floor(serve COLD HOT ${member} LINKS redis runtime node wal machine trace text raft posix
               PACKAGES fmt nlohmann_json)
 raftlab_floor(torment COLD LINKS serve runtime node linear text raft posix
               TEST_LINKS redis wal machine check trace PACKAGES fmt nlohmann_json)
 
-add_executable(raftlab-server src/server_cli/main.cpp)
+add_executable(raftlab-server src/server/server_cli/main.cpp)
 # The linker keeps the first copy of a template, and serve/ is optimised more.
 target_link_libraries(raftlab-server PRIVATE raftlab_serve raftlab_torment)
 raftlab_link_package(raftlab-server CLI11)
@@ -86,7 +86,7 @@ foreach(part IN ITEMS CJSON BITOP C)
   endif()
   target_link_libraries(raftlab_redis PUBLIC "${library}")
 endforeach()
-# See src/redis/lua/string_hash.h. This is why Lua itself must be an archive.
+# See src/server/redis/lua/string_hash.h. This is why Lua itself must be an archive.
 target_link_options(raftlab_redis PUBLIC LINKER:--wrap=luaS_newlstr)
 target_link_libraries(raftlab_redis PUBLIC m OpenSSL::Crypto)
 if(TARGET redis_test)
@@ -99,8 +99,8 @@ target_link_libraries(raftlab_serve PUBLIC OpenSSL::SSL "${RAFTLAB_HTTP_PARSER_L
 
 # The page of --http becomes a source. It needs no bundler, and takes its colours from the lab.
 block()
-  set(ui "${PROJECT_SOURCE_DIR}/src/serve/ui")
-  set(lab "${PROJECT_SOURCE_DIR}/src/page/ui")
+  set(ui "${PROJECT_SOURCE_DIR}/src/server/serve/ui")
+  set(lab "${PROJECT_SOURCE_DIR}/src/laboratory/page/ui")
   file(GLOB own CONFIGURE_DEPENDS "${ui}/*.css" "${ui}/*.js")
   set(style "")
   set(scripts "")
@@ -126,7 +126,6 @@ const std::string_view raft::serve::pageHtml = R"page~(@html@)page~";
 const std::string_view raft::serve::pageStyle = R"page~(@style@)page~";
 ]])
   add_library(raftlab_serve_page OBJECT "${written}")
-  target_include_directories(raftlab_serve_page PRIVATE "${PROJECT_SOURCE_DIR}/src")
   target_compile_features(raftlab_serve_page PRIVATE cxx_std_23)
   target_sources(raftlab_serve PRIVATE $<TARGET_OBJECTS:raftlab_serve_page>)
 endblock()

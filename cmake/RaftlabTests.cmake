@@ -7,8 +7,8 @@
 # Under sanitizers, CI runs the GoogleTests of what reads a network or a data folder, has threads or
 # manages memory. The others are `thorough` there, so CI compiles the laboratory only once.
 set(RAFTLAB_SANITIZED_IN_CI
-    "^(posix|kv|machine|wal|node|runtime|redis|serve|torment)/"
-    "^raft/(assert|codec|command|configuration|log|log_compaction|one_of|server_set)_test")
+    "^[a-z]+/(posix|kv|machine|wal|node|runtime|redis|serve|torment)/"
+    "^core/raft/(assert|codec|command|configuration|log|log_compaction|one_of|server_set)_test")
 set(RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI "raftlab|raftlab-small|own_rules|bank_hunt")
 list(JOIN RAFTLAB_SANITIZED_IN_CI "|" RAFTLAB_SANITIZED_IN_CI)
 

@@ -50,7 +50,7 @@ Files: *
 Copyright: ${holders}
 License: Expat
 ${text}
-Files: src/spec/*
+Files: src/laboratory/spec/*
 Copyright: 2014 Diego Ongaro
  ${holders}
 License: CC-BY-4.0

@@ -38,8 +38,9 @@ def complaints_about(page):
         if not any(lines(block) in text for text in code):
             yield f"this does not stand in examples/:\n{block}"
 
-    inputs = re.search(r"using Input = std::variant<(.*?)>;", read("src/raft/input.h"), re.S)[1]
-    effects = read("src/raft/effects.h")
+    inputs = re.search(r"using Input = std::variant<(.*?)>;",
+                       read("src/core/raft/input.h"), re.S)[1]
+    effects = read("src/core/raft/effects.h")
 
     def members(struct):
         body = re.search(rf"^struct {struct} \{{(.*?)^\}};", effects, re.M | re.S)[1]

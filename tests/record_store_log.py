@@ -1,4 +1,4 @@
-"""Records how a released server applies commands, for src/redis/recorded_log_test.cpp.
+"""Records how a released server applies commands, for src/server/redis/recorded_log_test.cpp.
 
 usage: record_store_log.py RAFTLAB-SERVER FOLDER
 
@@ -8,7 +8,7 @@ It runs the program as a cluster of one, and makes FOLDER, such as tests/release
   replies.gz    the bytes of each reply that the store gave its clients, in order
   snapshot.gz   the store's snapshot at the end, from a backup
 
-Numbers and bytes have the encoding of src/raft/wire.h. The commands come from a seed. The times and
+Numbers and bytes have the encoding of raft/wire.h. The commands come from a seed. The times and
 the seeds in the entries are the server's, so no two recordings are equal. It needs libfaketime,
 and root for a disk that it can fill.
 """
@@ -52,7 +52,7 @@ def read_number(source: io.BytesIO) -> int:
 
 
 def writes_in(segment: bytes) -> list[bytes]:
-    """The encoded writes of a log's file (src/wal/segment.cpp and log.cpp)."""
+    """The encoded writes of a log's file (src/library/wal/segment.cpp and log.cpp)."""
     writes = []
     offset = 64
     while segment[offset:offset + 8] == b"RECORD-B":
@@ -82,7 +82,7 @@ def entries_in(write: bytes) -> dict[int, tuple[bytes, int]]:
 
 
 def state_in(backup: bytes) -> bytes:
-    """The blocks of a backup, without their checksums (src/wal/backup_file.cpp)."""
+    """The blocks of a backup, without their checksums (src/library/wal/backup_file.cpp)."""
     block, size = struct.unpack_from("<QQ", backup, 48)
     blocks = backup[-(size + 8 * -(-size // block)):]
     return b"".join(blocks[at:at + block + 8][:-8] for at in range(0, len(blocks), block + 8))

@@ -15,7 +15,7 @@ plan_of() {
   # With build.ninja itself, a dry run ends at the step that may run CMake again.
   echo "include build.ninja" >"$folder/dry_run.ninja"
   { ninja -C "$folder" -f dry_run.ninja -n -v "$@" 2>/dev/null || true; } |
-    FOLDER=$folder SOURCES=$root/src awk '
+    FOLDER=$folder SOURCES=$root/src/laboratory awk '
     # The bytes of a source and of the sources that it includes. Generated text compiles at once.
     function size(file,   line, part, bytes) {
       while ((getline line < file) > 0) {

@@ -18,7 +18,8 @@ fi
 cache=$(command -v ccache || echo env)
 mkdir -p build/checks
 unit=build/checks/$what-${compiler##*/}.cpp
-set -- -std=c++23 -c -fsyntax-only -Wall -Wextra -Wpedantic -Werror -I src -x c++
+set -- -std=c++23 -c -fsyntax-only -Wall -Wextra -Wpedantic -Werror -x c++ \
+  -Isrc/core -Isrc/laboratory -Isrc/library -Isrc/server
 case $compiler in
   # GCC 12's std::stable_sort uses what is deprecated, of which clang warns in our place.
   # Only ccache needs the -c. Google Benchmark's macros use __COUNTER__.
@@ -29,7 +30,8 @@ esac
 case $what in
   lower)
     # As one source: what they include is read once.
-    find src/raft src/kv src/text src/linear src/trace src/explain src/sim src/check \
+    find src/core/raft src/core/text src/core/linear src/core/trace src/laboratory/kv \
+      src/laboratory/explain src/laboratory/sim src/laboratory/check \
       -name '*.cpp' ! -name '*_test.cpp' ! -name "*_test_support.cpp" | sort |
       sed 's/.*/#include "&"/' >"$unit"
     "$cache" "$compiler" "$@" -fno-exceptions -I . "$unit"

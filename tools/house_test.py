@@ -110,8 +110,8 @@ class Raftlab(Checkout):
         self.assertEqual(run(moved / "raftlab", "hunt").stdout, "three <hunt>\n")
 
     def test_help_neither_installs_nor_builds(self):
-        (self.root / "src/cli").mkdir()
-        self.write("src/cli/help.txt", "the help\n")
+        (self.root / "src/laboratory/cli").mkdir()
+        self.write("src/laboratory/cli/help.txt", "the help\n")
         tools = self.commands("bash", "cat", "dirname", "readlink")
         for words in ((), ("--help",), ("-h",), ("help",)):
             told = run(self.raftlab, *words, path=tools)

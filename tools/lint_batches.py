@@ -14,6 +14,7 @@ import re
 import tempfile
 
 from lint_cpp import ROOT, Linter, Unit
+from tower import PARTS
 
 FEWEST_FILES = 6  # fewer are quicker in a larger batch that shares less
 GOOGLETEST = ("gmock/gmock.h", "gtest/gtest.h")
@@ -35,7 +36,7 @@ class Batch:
 def header_name(path: str, include: str) -> str:
     """Empty unless the header is ours or GoogleTest's: only those are known to compile alone."""
     path = os.path.normpath(ROOT / path)
-    for folder in (f"{ROOT}/src/", f"{include}/"):
+    for folder in (*(f"{ROOT}/src/{part}/" for part in PARTS), f"{include}/"):
         if path.startswith(folder) and path.endswith(".h"):
             return path.removeprefix(folder)
     return next((name for name in GOOGLETEST if path.endswith(f"/{name}")), "")

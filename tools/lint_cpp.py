@@ -23,6 +23,8 @@ import tempfile
 import time
 from collections.abc import Sequence
 
+from tower import PARTS
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 TIDY = "clang-tidy-22"  # earlier ones also check system headers, which is much slower
 # The build gives these to some sources. Their values do not matter here.
@@ -79,12 +81,12 @@ def digest(path: str) -> str:
 
 
 def group_of(path: str) -> str:
-    """The directory, which below src/ includes its subdirectories. A program stands alone."""
+    """The directory, which for a floor includes its subdirectories. A program stands alone."""
     text = (ROOT / path).read_text("utf-8", errors="replace")
     if re.search(r"\bint (main|LLVMFuzzerTestOneInput)\(", text):
         return path
     folders = path.split("/")[:-1]
-    return "/".join(folders[:2] if path.startswith("src/") else folders)
+    return "/".join(folders[:3] if path.startswith("src/") else folders)
 
 
 def is_test(path: str) -> bool:
@@ -122,8 +124,9 @@ class Linter:
         self.cache = pathlib.Path(cache, "raftlab", "lint")
 
     def flags(self, path: str) -> Command:
-        return ["-x", "c++-header" if path.endswith(".h") else "c++", "-std=c++23", "-Isrc", "-I.",
-                "-isystem", self.include, *(f'-DRAFTLAB_{name}="x"' for name in MACROS)]
+        return ["-x", "c++-header" if path.endswith(".h") else "c++", "-std=c++23", "-I.",
+                *(f"-Isrc/{part}" for part in PARTS), "-isystem", self.include,
+                *(f'-DRAFTLAB_{name}="x"' for name in MACROS)]
 
     def scan(self, units: list[Unit]) -> dict[int, list[str]]:
         """The files that each unit reads, by its index. One that misses an include is left out."""

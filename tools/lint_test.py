@@ -16,7 +16,7 @@ from lint_batches import Batch
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 LINTER = ("tools/lint.py", "tools/lint_batches.py", "tools/lint_cpp.py", "tools/lint_js.py",
-          "tests/page/run.py",
+          "tools/tower.py", "tests/page/run.py",
           *(f"tools/eslint/{name}"
             for name in (".npmrc", "eslint.config.mjs", "package.json", "package-lock.json")))
 RELEASE = "93ea9d0"
@@ -39,7 +39,14 @@ class Exempt(unittest.TestCase):
                                 capture_output=True, text=True, check=False)
         if listed.returncode != 0:
             self.skipTest(f"this clone lacks commit {RELEASE}")
-        self.assertEqual(lint.exempt() - set(listed.stdout.splitlines()), set())
+        paths = set(listed.stdout.splitlines())
+        moves = ["--find-renames", "-l0", "--diff-filter=R", "--name-status"]
+        words = (lint.git("log", "--reverse", "--format=", *moves, f"{RELEASE}..") +
+                 lint.git("diff", *moves, "HEAD"))
+        for old, new in zip(words[1::3], words[2::3], strict=True):
+            if old in paths:
+                paths.add(new)
+        self.assertEqual(lint.exempt() - paths, set())
 
 
 class Batches(unittest.TestCase):
@@ -47,11 +54,12 @@ class Batches(unittest.TestCase):
     def test_a_batch_shares_only_what_each_of_its_files_includes(self):
         def unit(path, *headers, checks="-*,clang-analyzer-core.DivideZero"):
             return lint_cpp.Unit([path], checks, inputs=(path, "/usr/include/stdio.h", *headers))
-        users = [unit(f"src/{i}.cpp", "src/a.h", "src/b.h", f"src/{i}.h") for i in range(6)]
-        directory = unit("src/0.cpp", "src/a.h", "src/b.h", checks=lint_cpp.TOGETHER)
+        a, b = "src/core/a.h", "src/server/b.h"
+        users = [unit(f"src/core/{i}.cpp", a, b, f"src/core/{i}.h") for i in range(6)]
+        directory = unit("src/core/0.cpp", a, b, checks=lint_cpp.TOGETHER)
         self.assertEqual(lint_batches.in_batches([*users, directory], "/include"),
                          [Batch(users, ["a.h", "b.h"]), Batch([directory], [])])
-        users[0] = unit("src/b.h", "src/a.h")
+        users[0] = unit(b, a)
         self.assertEqual(lint_batches.in_batches(users, "/include"), [Batch(users, ["a.h"])])
 
 
@@ -213,9 +221,9 @@ class Findings(unittest.TestCase):
 
     def test_a_new_file_changes_no_other_group(self):
         for name in ("a/one", "b/two", "b/room/three"):
-            self.write(f"src/{name}.cpp", "")
+            self.write(f"src/core/{name}.cpp", "")
         self.expect(0, "by directory: 3 to check, 0 with", "--no-analyzer")
-        self.write("src/a/four.cpp", "")
+        self.write("src/core/a/four.cpp", "")
         self.expect(0, "by directory: 2 to check, 2 with", "--no-analyzer")
 
     def test_a_commit_only_limits_what_is_compiled_alone(self):

@@ -90,7 +90,7 @@ def exists(test):
     floor, _, name = test.partition("/")
     begin = re.compile(rf"^TEST(_F)?\({re.sub('[.]', ', ', name, count=1)}\)", re.M)
     return any(begin.search(file.read_text(encoding="utf-8"))
-               for file in (ROOT / "src" / floor).glob("*_test.cpp"))
+               for file in ROOT.glob(f"src/*/{floor}/*_test.cpp"))
 
 
 def check():

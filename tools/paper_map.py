@@ -3,7 +3,7 @@
 usage: paper_map.py           writes the page
        paper_map.py --check   fails if a rule has no code or no test, or the page is not up to date
 
-Code names a rule by quoting it in a comment of src/raft/ or src/kv/, wrapped as one likes:
+Code names a rule by quoting it in a comment of raft/ or kv/, wrapped as one likes:
     // 2. Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm
     //    (§5.3).
 A test names a rule by its id in the comment right above it (`Candidates.1` stands for 1a to 1d):
@@ -26,7 +26,7 @@ PAGE = "docs/generated/paper-map.md"
 BOXES = ("RequestVote|AppendEntries|AllServers|Followers|Candidates|Leaders"
          "|ClientRequest|RegisterClient|InstallSnapshot"
          "|PreVote|Stickiness|CheckQuorum|Transfer|ConflictHints|Membership|Reads")
-CODE = ("src/raft/", "src/kv/")  # whose comments quote rules
+CODE = ("src/core/raft/", "src/laboratory/kv/")  # whose comments quote rules
 FIRST_PART = "Figure 2"  # of the page; a box with a "part" begins another
 ID = re.compile(rf"\b(?:{BOXES})\.\d+[a-z]?")
 SECTION = re.compile(r"(thesis\s+)?§\s*(\d+(?:\.\d+)*)|\bFigure\s+(\d+)\b", re.IGNORECASE)
@@ -154,11 +154,12 @@ def build(rules, code, tests):
         for rule in box["rules"]:
             quoted = f'{rule["id"]} "{rule["text"]}"'
             if rule["id"] not in result.code:
-                where = f"src/raft/{box['file']}.cpp" if "file" in box else "src/raft"
+                where = f"src/core/raft/{box['file']}.cpp" if "file" in box else "src/core/raft"
                 complaints.append(f"{where}: no comment quotes {quoted}; expected: one above the "
                                   "code that carries it out")
             if rule["id"] not in result.tests:
-                complaints.append(f"src/raft: no test names {quoted}; expected: a test below a "
+                complaints.append(f"src/core/raft: no test names {quoted}; expected: "
+                                  "a test below a "
                                   f"comment `// Figure 2, {rule['id']}: …`")
     return result, complaints
 
@@ -180,7 +181,7 @@ def shown(result, key):
             if name and f"`{name}`" not in names:
                 names.append(f"`{name}`")
         for path, names in by_file.items():
-            link = f"{kind} in [{path.removeprefix('src/')}](../../{path})"
+            link = f"{kind} in [{path.split('/', 2)[2]}](../../{path})"
             lines += item(f"{link}: {', '.join(names)}" if names else link, "  ")
     return lines
 
@@ -227,8 +228,8 @@ def main(arguments, root=ROOT):
         print(__doc__, file=sys.stderr)
         return 2
     rules = json.loads((ROOT / "tools/paper_rules.json").read_text("utf-8"))
-    if not (root / "src/raft").is_dir():
-        print("src/raft: not there; expected: the core, whose comments quote the paper")
+    if not (root / "src/core/raft").is_dir():
+        print("src/core/raft: not there; expected: the core, whose comments quote the paper")
         return 1
     result, complaints = build(rules, *read_places(root))
     for complaint in complaints:

@@ -29,7 +29,7 @@ class Requirements(unittest.TestCase):
                                 f"README.md names {function}, which {path} does not define")
 
     def test_the_table_has_the_requirements_of_the_demo(self) -> None:
-        source = (ROOT / "src/cli/challenge.cpp").read_text("utf-8")
+        source = (ROOT / "src/laboratory/cli/challenge.cpp").read_text("utf-8")
         listed = re.findall(r'"(.+?)"', source.split("requirements = {")[1].split("};")[0])
         self.assertCountEqual([each for cell, _ in rows() for each in cell.split("; ")],
                               [each for each in listed if not each.startswith("example ")])
@@ -37,7 +37,7 @@ class Requirements(unittest.TestCase):
     def test_the_solution_and_the_core_have_about_as_many_lines_as_the_readmes_say(self) -> None:
         for page, words, folder in (("README.md", "whole answer in about ", "solution"),
                                     ("solution/README.md", "is about ", "solution"),
-                                    ("README.md", "(src/raft), has about ", "src/raft")):
+                                    ("README.md", "(src/core/raft), has about ", "src/core/raft")):
             claim = (ROOT / page).read_text("utf-8").split(words)[1].split()[0]
             lines = sum(path.read_text("utf-8").count("\n") for path in (ROOT / folder).iterdir()
                         if path.suffix in (".h", ".cpp") and "test" not in path.name)

@@ -35,7 +35,7 @@ def header(patch: pathlib.Path, key: str) -> list[str]:
 def known_tests() -> dict[str, str]:
     """Returns the program that has each test."""
     return {".".join(name): f"{floor}_test" for floor in ("torment", "node")
-            for source in (mutants.ROOT / "src" / floor).rglob("*_test.cpp")
+            for source in mutants.ROOT.glob(f"src/*/{floor}/**/*_test.cpp")
             for name in re.findall(r"^TEST(?:_F)?\((\w+),\s*(\w+)\)",
                                    source.read_text(encoding="utf-8"), re.M)}
 

@@ -17,7 +17,7 @@ from collections.abc import Iterator
 import prose
 from cpp_text import code_only, line_of, outline, without_directives
 from tower import (ALLOWED, BANNED_HEADERS, BANNED_WORDS, BELOW, BELOW_TESTS, LIBRARIES, LOWER,
-                   NO_THREADS, ROOMS, allows)
+                   NO_THREADS, PARTS, ROOMS, allows)
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 INSTALLED = (ROOT / "cmake" / "installed_headers.txt").read_text("utf-8").splitlines()
@@ -44,7 +44,7 @@ CPP = (".h", ".cpp")
 SCRIPTS = (".ts", ".mjs", ".js")
 CODE = CPP + SCRIPTS + (".css", ".py", ".sh", ".cmake", "CMakeLists.txt", "raftlab", "dev", "run")
 TEXT = CODE + (".md", ".json", ".yaml", ".yml", ".in", ".txt", ".html")
-PAGE = "src/page/ui/"
+PAGE = "src/laboratory/page/ui/"
 # The imports that may close a circle. Add none.
 CIRCULAR = {("facts", "dock"), ("search-box", "dock"), ("space-time-input", "dock"), ("why", "ask")}
 STANDARD_FOLDERS = "bin boot dev etc home lib media mnt opt proc root run sbin srv sys tmp usr var"
@@ -52,25 +52,47 @@ STANDARD_FOLDERS = "bin boot dev etc home lib media mnt opt proc root run sbin s
 
 def floor_of(path):
     parts = pathlib.PurePosixPath(path).parts
-    return parts[1] if len(parts) > 2 and parts[0] == "src" else None
+    return parts[2] if len(parts) > 3 and parts[0] == "src" else None
+
+
+def as_included(path: str) -> str:
+    """Each part of src/ is a root for includes."""
+    return re.sub(r"^src/\w+/", "", path)
 
 
 def is_test(path):
     return re.search(r"_(test|test_support|fuzz)\.(cpp|h)$|/simulator/", path) is not None
 
 
+def check_parts(path: str, text: str, _code: str) -> Iterator[tuple[int, str, str]]:
+    """Each source is in one of the parts, and includes only the parts below its own."""
+    if not path.startswith("src/"):
+        return
+    part = path.split("/")[1]
+    if part not in PARTS or floor_of(path) not in BELOW:
+        yield 1, "a file outside the tower", f"a floor of tools/tower.py in {', '.join(PARTS)}"
+        return
+    order = list(PARTS)
+    below = order[:order.index(part)] if is_test(path) else PARTS[part]
+    for match in re.finditer(r'^#include "(\w+)/[^"]+"', text, re.M):
+        other = next((each for each in PARTS if (ROOT / "src" / each / match[1]).is_dir()), part)
+        if other != part and other not in below:
+            yield (line_of(text, match.start()), f"{match[1]}/ of {other}/ in {part}/",
+                   f"{part}/ or a part below it ({', '.join(below) or 'none'})")
+
+
 def check_includes(path, text, _code):
     floor = floor_of(path)
     if floor is None:
         return
-    room = path.removeprefix("src/").rpartition("/")[0]
+    room = as_included(path).rpartition("/")[0]
     floors = BELOW.get(floor, ()) + (BELOW_TESTS.get(floor, ()) if is_test(path) else ())
     for match in re.finditer(r'^[ \t]*#[ \t]*include[ \t]*(["<])([^">]+)[">]', text, re.M):
         line, quote, name = line_of(text, match.start()), match[1], match[2]
         folder = name.split("/")[0] if "/" in name else None
         if quote == '"':
             if folder not in BELOW:
-                yield line, f'"{name}"', f'a path from src/, such as "{floor}/{name}"'
+                yield line, f'"{name}"', f'a path from its part, such as "{floor}/{name}"'
             elif folder != floor and folder not in floors:
                 below = ", ".join(floors) or "none"
                 yield line, f'"{name}" in {floor}/', f"{floor}/ or a floor below it ({below})"
@@ -90,7 +112,7 @@ def check_includes(path, text, _code):
 
 def check_installed(path: str, text: str, _code: str) -> Iterator[tuple[int, str, str]]:
     """An installed header includes only installed headers."""
-    if path.removeprefix("src/") not in INSTALLED:
+    if as_included(path) not in INSTALLED:
         return
     for match in re.finditer(r'^#include "([^"]+)"', text, re.M):
         if match[1] not in INSTALLED:
@@ -280,6 +302,7 @@ def check_prose(path, text, _code):
 
 
 RULES = [
+    (TEXT, check_parts),
     (CPP, check_includes),
     (CPP, check_installed),
     (CPP, check_words),

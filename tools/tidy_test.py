@@ -7,6 +7,7 @@ import prose
 import tidy
 from cpp_text import outline
 
+PAGE = tidy.PAGE
 HEADER = "// What it is.\n#pragma once\n"
 
 
@@ -18,69 +19,84 @@ def found(path, text):
 class Layers(unittest.TestCase):
     def test_a_floor_may_include_itself_and_what_is_below(self):
         text = '#include "sim/world.h"\n#include "trace/fact.h"\n#include "raft/log.h"\n'
-        self.assertEqual(found("src/sim/world.cpp", text), [])
+        self.assertEqual(found("src/laboratory/sim/world.cpp", text), [])
 
     def test_a_floor_may_not_include_what_is_above(self):
         self.assertEqual(
-            found("src/raft/log.cpp", '#include "trace/fact.h"\n'), ['1: "trace/fact.h" in raft/'])
+            found("src/core/raft/log.cpp", '#include "trace/fact.h"\n'),
+            ['1: "trace/fact.h" in raft/'])
+
+    def test_a_part_may_not_include_one_beside_or_above_it(self):
+        for path, name, what in (("library/node/a.cpp", "sim/world.h", "sim/ of laboratory/"),
+                                 ("laboratory/cli/a.cpp", "wal/log.h", "wal/ of library/"),
+                                 ("library/node/a_test.cpp", "redis/store.h", "redis/ of server/")):
+            self.assertIn(f"1: {what} in {path.split('/')[0]}/",
+                          found(f"src/{path}", f'#include "{name}"\n'))
+
+    def test_each_source_is_in_a_part(self):
+        for path in ("src/a.cpp", "src/raft/a.cpp", "src/core/a.cpp", "src/core/new/a.cpp"):
+            self.assertEqual(found(path, ""), ["1: a file outside the tower"])
 
     def test_an_installed_header_includes_no_internal_one(self):
         text = HEADER + '#include "node/status.h"\n#include "node/node.h"\n'
-        self.assertEqual(found("src/runtime/replica.h", text),
+        self.assertEqual(found("src/library/runtime/replica.h", text),
                          ['4: "node/node.h" in an installed header'])
-        self.assertEqual(found("src/runtime/loop_service.h", text), [])
+        self.assertEqual(found("src/library/runtime/loop_service.h", text), [])
 
     def test_the_imports_of_the_page_form_no_circle(self):
         text = 'import type { Library } from "./library";\n'
         self.assertIn("1: the circle free-play -> library -> free-play",
-                      found("src/page/ui/free-play.ts", text))
-        self.assertEqual(found("src/page/ui/lab.ts", text), [])
+                      found("src/laboratory/page/ui/free-play.ts", text))
+        self.assertEqual(found("src/laboratory/page/ui/lab.ts", text), [])
 
     def test_sim_and_check_do_not_know_each_other_even_in_tests(self):
         self.assertEqual(
-            found("src/sim/bus.cpp", '\n#include "check/all.h"\n'), ['2: "check/all.h" in sim/'])
+            found("src/laboratory/sim/bus.cpp", '\n#include "check/all.h"\n'),
+            ['2: "check/all.h" in sim/'])
         self.assertEqual(
-            found("src/check/all_test.cpp", '#include "sim/bus.h"\n'), ['1: "sim/bus.h" in check/'])
+            found("src/laboratory/check/all_test.cpp", '#include "sim/bus.h"\n'),
+            ['1: "sim/bus.h" in check/'])
 
     def test_scenario_knows_both_but_not_cli(self):
         text = '#include "sim/world.h"\n#include "check/all.h"\n#include "cli/story.h"\n'
-        self.assertEqual(found("src/scenario/run/run.cpp", text), ['3: "cli/story.h" in scenario/'])
+        self.assertEqual(found("src/laboratory/scenario/run/run.cpp", text),
+                         ['3: "cli/story.h" in scenario/'])
 
     def test_a_room_uses_those_below_it_and_no_library(self):
         text = ('#include "scenario/language/words.h"\n#include "scenario/run/run.h"\n'
                 '#include "scenario/yaml.h"\n#include <fmt/format.h>\n')
         self.assertEqual(
-            found("src/scenario/answers/explain.cpp", text),
+            found("src/laboratory/scenario/answers/explain.cpp", text),
             ['2: "scenario/run/run.h" in scenario/answers/',
              '3: "scenario/yaml.h" in scenario/answers/', "4: <fmt/format.h>"])
-        self.assertEqual(found("src/scenario/answers/explain_test.cpp", text), [])
+        self.assertEqual(found("src/laboratory/scenario/answers/explain_test.cpp", text), [])
 
     def test_our_includes_are_paths_from_src(self):
-        self.assertEqual(found("src/raft/log.cpp", '#include "log.h"\n'), ['1: "log.h"'])
+        self.assertEqual(found("src/core/raft/log.cpp", '#include "log.h"\n'), ['1: "log.h"'])
 
     def test_lower_floors_include_no_library(self):
         for name in ("fmt/format.h", "unistd.h", "gtest/gtest.h"):
             with self.subTest(name):
                 text = f"#include <{name}>\n"
-                self.assertEqual(found("src/trace/story.cpp", text), [f"1: <{name}>"])
-                self.assertEqual(found("src/trace/story_test.cpp", text), [])
-                self.assertEqual(found("src/cli/story.cpp", text), [])
+                self.assertEqual(found("src/core/trace/story.cpp", text), [f"1: <{name}>"])
+                self.assertEqual(found("src/core/trace/story_test.cpp", text), [])
+                self.assertEqual(found("src/laboratory/cli/story.cpp", text), [])
 
 
 class Sentences(unittest.TestCase):
     def test_the_program_does_not_say_coined_words(self):
         text = '// A deed.\nauto a = "A takes for B";\nauto b = "fate comes";\n'
         self.assertEqual(
-            found("src/trace/a.cpp", text),
+            found("src/core/trace/a.cpp", text),
             ["2: `takes for` in a sentence", "3: `fate` in a sentence"])
 
     def test_names_and_tests_may_have_them(self):
-        self.assertEqual(found("src/trace/a.cpp", 'auto a = "fates";  // whoever it is\n'), [])
-        self.assertEqual(found("src/trace/a_test.cpp", 'auto a = "a deed of A";\n'), [])
+        self.assertEqual(found("src/core/trace/a.cpp", 'auto a = "fates";  // whoever it is\n'), [])
+        self.assertEqual(found("src/core/trace/a_test.cpp", 'auto a = "a deed of A";\n'), [])
 
     def test_patterns_may_name_fields_so(self):
         text = 'auto a = "{fate=stored?has $deed|has no fate}";\n'
-        self.assertEqual(found("src/trace/a.cpp", text), ["1: `fate` in a sentence"])
+        self.assertEqual(found("src/core/trace/a.cpp", text), ["1: `fate` in a sentence"])
 
 
 class Nondeterminism(unittest.TestCase):
@@ -103,7 +119,7 @@ class Nondeterminism(unittest.TestCase):
         for line in self.REFUSED:
             for floor in tidy.LOWER:
                 with self.subTest(line, floor=floor):
-                    complaints = found(f"src/{floor}/a.cpp", f"\n{line}\n")
+                    complaints = found(f"src/core/{floor}/a.cpp", f"\n{line}\n")
                     if floor == "redis" and re.search(r"double|float|\d\.\d|throw|try", line):
                         self.assertEqual(complaints, [])  # Lua needs these
                         continue
@@ -112,36 +128,39 @@ class Nondeterminism(unittest.TestCase):
     def test_allowed_above_and_in_tests(self):
         for line in self.REFUSED:
             with self.subTest(line):
-                self.assertEqual(found("src/cli/a.cpp", line + "\n"), [])
-                self.assertEqual(found("src/raft/a_test.cpp", line + "\n"), [])
+                self.assertEqual(found("src/laboratory/cli/a.cpp", line + "\n"), [])
+                self.assertEqual(found("src/core/raft/a_test.cpp", line + "\n"), [])
 
     def test_what_only_looks_like_it_is_allowed(self):
         for line in self.ALLOWED:
             with self.subTest(line):
-                self.assertEqual(found("src/raft/a.cpp", line + "\n"), [])
+                self.assertEqual(found("src/core/raft/a.cpp", line + "\n"), [])
 
     def test_headers(self):
         for name in tidy.BANNED_HEADERS:
             with self.subTest(name):
                 text = f"#include <{name}>\n"
-                self.assertEqual(found("src/check/a.cpp", text), [f"1: <{name}>"])
+                self.assertEqual(found("src/laboratory/check/a.cpp", text), [f"1: <{name}>"])
 
     def test_the_store_has_lua_but_no_clock_thread_or_file(self):
-        self.assertEqual(found("src/redis/a.cpp", "#include <lua.hpp>\n#include <cmath>\n"), [])
-        self.assertEqual(found("src/wal/a.cpp", "#include <lua.hpp>\n"), ["1: <lua.hpp>"])
+        self.assertEqual(found("src/server/redis/a.cpp", "#include <lua.hpp>\n#include <cmath>\n"),
+                         [])
+        self.assertEqual(found("src/library/wal/a.cpp", "#include <lua.hpp>\n"), ["1: <lua.hpp>"])
         for name in "ctime", "thread", "cstdio", "asio.hpp", "openssl/rand.h":
-            self.assertEqual(found("src/redis/a.cpp", f"#include <{name}>\n"), [f"1: <{name}>"])
+            self.assertEqual(found("src/server/redis/a.cpp", f"#include <{name}>\n"),
+                             [f"1: <{name}>"])
 
     def test_atomic_is_for_the_reference_counts_of_the_core(self):
         text = "#include <atomic>\nstd::atomic<int> n;\n"
-        self.assertEqual(found("src/raft/a.cpp", text), [])
-        self.assertEqual(found("src/sim/a.cpp", text), ["1: <atomic>", "2: `std::atomic`"])
+        self.assertEqual(found("src/core/raft/a.cpp", text), [])
+        self.assertEqual(found("src/laboratory/sim/a.cpp", text),
+                         ["1: <atomic>", "2: `std::atomic`"])
 
     def test_members_of_a_type_that_differs_between_machines(self):
         text = (HEADER + "struct A {\n  std::size_t size() const;\n  static size_t live;\n"
                 "  std::size_t size_ = 0;\n  std::vector<std::size_t> all;\n};\nstd::size_t f();\n")
         self.assertEqual(
-            found("src/sim/a.h", text),
+            found("src/laboratory/sim/a.h", text),
             ["6: the member `std::size_t size_ = 0`",
              "7: the member `std::vector<std::size_t> all`"])
 
@@ -149,15 +168,16 @@ class Nondeterminism(unittest.TestCase):
 class Sizes(unittest.TestCase):
     def test_functions(self):
         body = "void f() {\n" + "  g();\n" * 39 + "}\n"
-        self.assertEqual(found("src/raft/a.cpp", body), ["1: `f` has 41 lines"])
-        self.assertEqual(found("src/raft/a_test.cpp", body), [])
-        self.assertEqual(found("src/sim/a.cpp", body), [])
+        self.assertEqual(found("src/core/raft/a.cpp", body), ["1: `f` has 41 lines"])
+        self.assertEqual(found("src/core/raft/a_test.cpp", body), [])
+        self.assertEqual(found("src/laboratory/sim/a.cpp", body), [])
         body = "\nvoid A::f(int x = 1)\n    const {\n" + "  g();\n" * 48 + "}\n"
-        self.assertEqual(found("src/sim/a.cpp", body), ["2: `A::f` has 51 lines"])
+        self.assertEqual(found("src/laboratory/sim/a.cpp", body), ["2: `A::f` has 51 lines"])
 
     def test_files(self):
-        self.assertEqual(found("src/sim/a.cpp", "\n" * 400), [])
-        self.assertEqual(found("src/sim/a.cpp", "\n" * 401), ["401: a file of 401 lines"])
+        self.assertEqual(found("src/laboratory/sim/a.cpp", "\n" * 400), [])
+        self.assertEqual(found("src/laboratory/sim/a.cpp", "\n" * 401),
+                         ["401: a file of 401 lines"])
 
     def test_columns_are_characters(self):
         self.assertEqual(found("tools/a.py", "§" * 100 + "\n"), [])
@@ -169,27 +189,28 @@ class Page(unittest.TestCase):
         text = ('import { el } from "./dom";\nimport type { Run } from "../run";\n'
                 'import "left-pad";\n')
         self.assertEqual(
-            found("src/page/ui/a.ts", text),
-            ['2: "../run" in src/page/ui/', '3: "left-pad" in src/page/ui/'])
+            found(f"{PAGE}a.ts", text),
+            ['2: "../run" in src/laboratory/page/ui/', '3: "left-pad" in src/laboratory/page/ui/'])
 
     def test_nothing_else_imports_it(self):
-        text = 'import { el } from "../../src/page/ui/dom";\nimport { a } from "./support.mjs";\n'
-        self.assertEqual(found("tests/page/a.mjs", text), ['1: "../../src/page/ui/dom"'])
+        text = ('import { el } from "../../src/laboratory/page/ui/dom";\n'
+                'import { a } from "./support.mjs";\n')
+        self.assertEqual(found("tests/page/a.mjs", text), ['1: "../../src/laboratory/page/ui/dom"'])
 
     def test_words(self):
         for line in ("a.innerHTML = b;", "eval(a);", "new Function(a);", "document.write(a);",
                      "Math.random();", "Date.now();", "fetch(a);"):
             with self.subTest(line):
-                self.assertEqual(len(found("src/page/ui/a.ts", f"// {line}\n{line}\n")), 1)
+                self.assertEqual(len(found(f"{PAGE}a.ts", f"// {line}\n{line}\n")), 1)
                 self.assertEqual(found("tests/page/a.mjs", line + "\n"), [])
 
     def test_sizes(self):
         for ending in (".ts", ".css"):
-            self.assertEqual(found(f"src/page/ui/a{ending}", "\n" * 300), [])
+            self.assertEqual(found(f"{PAGE}a{ending}", "\n" * 300), [])
             self.assertEqual(
-                found(f"src/page/ui/a{ending}", "\n" * 301), ["301: a file of 301 lines"])
+                found(f"{PAGE}a{ending}", "\n" * 301), ["301: a file of 301 lines"])
             self.assertEqual(
-                found(f"src/page/ui/a{ending}", "§" * 101 + "\n"), ["1: a line of 101 columns"])
+                found(f"{PAGE}a{ending}", "§" * 101 + "\n"), ["1: a line of 101 columns"])
 
 
 class Outline(unittest.TestCase):
@@ -237,13 +258,13 @@ TEST(A, B) {
 
 class Texts(unittest.TestCase):
     def test_headers(self):
-        self.assertEqual(found("src/raft/a.h", HEADER), [])
-        self.assertEqual(found("src/raft/a.h", "#pragma once\n"), ["1: `#pragma once`"])
-        self.assertEqual(found("src/raft/a.h", "// What it is.\n"), ["1: no #pragma once"])
+        self.assertEqual(found("src/core/raft/a.h", HEADER), [])
+        self.assertEqual(found("src/core/raft/a.h", "#pragma once\n"), ["1: `#pragma once`"])
+        self.assertEqual(found("src/core/raft/a.h", "// What it is.\n"), ["1: no #pragma once"])
 
     def test_a_test_has_a_namespace_of_its_own(self):
-        self.assertEqual(found("src/raft/a_test.cpp", "namespace raft::a_test {\n}\n"), [])
-        self.assertEqual(found("src/raft/a_test.cpp", "namespace raft {\n}\n"),
+        self.assertEqual(found("src/core/raft/a_test.cpp", "namespace raft::a_test {\n}\n"), [])
+        self.assertEqual(found("src/core/raft/a_test.cpp", "namespace raft {\n}\n"),
                          ["1: `namespace raft {`"])
 
     def test_blanks(self):
@@ -263,7 +284,7 @@ class Texts(unittest.TestCase):
 
 
     def test_links_lead_somewhere(self):
-        text = ("## It's `here`, too\n[a](scenarios.md#disk-latency), [b](../src/raft#x), "
+        text = ("## It's `here`, too\n[a](scenarios.md#disk-latency), [b](../src/core/raft#x), "
                 "[c](#its-here-too), [d](https://example.org/no.md#x)\n")
         self.assertEqual(found("docs/a.md", text), [])
         self.assertEqual(

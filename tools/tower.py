@@ -1,4 +1,12 @@
-"""The tower of floors, and what its lower floors do without. tidy.py holds the sources to it."""
+"""The parts of src/, their floors, and what the lower floors do without. tidy.py checks these."""
+
+# Each part, and the parts that it may use. Its tests may use every part before it.
+PARTS: dict[str, tuple[str, ...]] = {
+    "core": (),
+    "laboratory": ("core",),
+    "library": ("core",),
+    "server": ("library", "core"),
+}
 
 # Each floor, and the floors below it along the lines of the tower.
 BELOW: dict[str, tuple[str, ...]] = {
@@ -108,20 +116,21 @@ BANNED_WORDS = [
 # Exceptions to the above, as few as can be: (file, word or <header>).
 ALLOWED = {
     # A broken assertion ends the process, and says why before that.
-    ("src/raft/assert.cpp", "<cstdio>"),
-    ("src/raft/assert.cpp", "fprintf"),
-    ("src/linear/client_history.cpp", "<cstdio>"),
-    ("src/linear/client_history.cpp", "fprintf"),
+    ("src/core/raft/assert.cpp", "<cstdio>"),
+    ("src/core/raft/assert.cpp", "fprintf"),
+    ("src/core/linear/client_history.cpp", "<cstdio>"),
+    ("src/core/linear/client_history.cpp", "fprintf"),
     # These add the place to an exception of the user's class. No source of the lab includes them.
-    ("src/machine/replicated.h", "<stdexcept>"),
-    *(("src/machine/replicated.cpp", word) for word in ("<stdexcept>", "try", "catch", "throw")),
+    ("src/core/machine/replicated.h", "<stdexcept>"),
+    *(("src/core/machine/replicated.cpp", word)
+      for word in ("<stdexcept>", "try", "catch", "throw")),
     # A trial call of the user's save() may throw. No source of the lab includes it.
-    *(("src/machine/machine.h", word) for word in ("try", "catch")),
+    *(("src/core/machine/machine.h", word) for word in ("try", "catch")),
     # No source of the lab includes it.
-    ("src/scenario/run/assertions.h", "<exception>"),
+    ("src/laboratory/scenario/run/assertions.h", "<exception>"),
     # Lua's heap needs addresses of its own, and keeps nothing that a script can see.
-    ("src/redis/lua/lua.cpp", "thread_local"),
-    ("src/redis/lua/string_hash.cpp", "thread_local"),
+    ("src/server/redis/lua/lua.cpp", "thread_local"),
+    ("src/server/redis/lua/string_hash.cpp", "thread_local"),
 }
 
 

@@ -31,16 +31,17 @@ def sources_of(path, found):
     if path not in found:
         found.add(path)
         for name in re.findall(r'^#include "(.+)"', path.read_text("utf-8"), re.M):
-            sources_of(ROOT / "src" / name, found)
+            sources_of(next(ROOT.glob(f"src/*/{name}")), found)
 
 
 @mark(tier=QUICK, needs=("raftlab",))
 class Help(unittest.TestCase):
     def test_the_text_that_needs_no_build_is_the_programs_own(self):
-        text = (ROOT / "src/cli/help.txt").read_bytes()
+        text = (ROOT / "src/laboratory/cli/help.txt").read_bytes()
         for line in ("", "--help", "-h", "help"):
             self.assertEqual(outcome("raftlab", line)[:2], (0, text),
-                             "to renew it: build/release/raftlab --help > src/cli/help.txt")
+                             "to renew it: build/release/raftlab --help > "
+                             "src/laboratory/cli/help.txt")
 
 
 @mark(needs=("challenge_example", "challenge_example_small"))
@@ -87,7 +88,7 @@ class SmallProgram(unittest.TestCase):
         found = set()
         for unit in pathlib.Path(program("raftlab-small")).parent.glob("small_*.cpp"):
             sources_of(unit, found)
-        self.assertIn(ROOT / "src/sim/world.cpp", found)
+        self.assertIn(ROOT / "src/laboratory/sim/world.cpp", found)
         for path in found:
             text = re.sub(r"#ifdef __linux__.*?#e(lse|ndif)", "", path.read_text("utf-8"),
                           flags=re.S)

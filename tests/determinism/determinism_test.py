@@ -19,14 +19,14 @@ import tempfile
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 SOURCES = ROOT / "src"
-FLAGS = ["-std=c++23", "-fno-exceptions", "-I", "src", "-I", "."]
+FLAGS = ["-std=c++23", "-fno-exceptions", "-Isrc/core", "-Isrc/laboratory", "-I."]
 
 
 def sources():
     floors = ("raft", "text", "trace", "sim")
-    all_of_them = [path for floor in floors for path in SOURCES.glob(f"{floor}/*.cpp")]
+    all_of_them = [path for floor in floors for path in SOURCES.glob(f"*/{floor}/*.cpp")]
     found = [f for f in all_of_them if not f.stem.endswith(("_test", "_test_support"))]
-    return sorted(found) + [SOURCES / "sim/chaos_test_support.cpp", HERE / "main.cpp"]
+    return sorted(found) + [SOURCES / "laboratory/sim/chaos_test_support.cpp", HERE / "main.cpp"]
 
 
 def build(compiler, level, scratch):

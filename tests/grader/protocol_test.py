@@ -127,6 +127,6 @@ class Page(unittest.TestCase):
                                       "--topic", topic)[1]["tests"]]
         self.assertEqual(re.findall(r"^\| `([a-z-]+)` \| [A-Z]", parts, re.M), optional)
         rules = re.findall(r'Rule \w+\{"([^"]+)", "§?([^"]+)"',
-                           (ROOT / "src" / "grade" / "judge" / "rules.h").read_text())
+                           (ROOT / "src/laboratory/grade/judge/rules.h").read_text())
         self.assertEqual(set(re.findall(r"^\| ([a-z ]+) \| ([\d.]+|Figure 2) \|", PAGE, re.M)),
                          set(rules))

@@ -21,13 +21,13 @@ class Mutants(Cli):
         return " ".join(done.stdout.split())
 
     def build(self, name):
-        core = shutil.copytree(ROOT / "src" / "raft", self.folder / "src" / "raft")
+        core = shutil.copytree(ROOT / "src/core/raft", self.folder / "src/core/raft")
         self.call(0, "env", f"GIT_CEILING_DIRECTORIES={self.folder.parent}", "git", "apply",
                   ROOT / "mutants" / f"{name}.patch")
         sources = sorted(each.name for each in core.glob("*.cpp") if "_test" not in each.name)
         self.file("core.cpp", "".join(f'#include "raft/{each}"\n' for each in sources))
         cache = ["ccache"] if shutil.which("ccache") else []
-        self.call(0, *cache, compiler(), "-std=c++23", "-w", "-Isrc", "-c", "core.cpp")
+        self.call(0, *cache, compiler(), "-std=c++23", "-w", "-Isrc/core", "-c", "core.cpp")
         build = pathlib.Path(PROGRAM).parent
         libraries = [each for each in sorted(build.glob("libraftlab_*.a"))
                      if not re.search("_raft|_test", each.name)]

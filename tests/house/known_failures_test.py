@@ -29,6 +29,6 @@ class KnownFailures(unittest.TestCase):
             self.assertEqual(set(names) - there, set())
 
     def test_each_test_of_a_known_failure_has_a_row(self):
-        there = found_in("src/node/**/*_test.cpp", r"^TEST_F\(KnownFailure\w*,\s+(\w+)\)")
+        there = found_in("src/library/node/**/*_test.cpp", r"^TEST_F\(KnownFailure\w*,\s+(\w+)\)")
         self.assertTrue(there)
         self.assertEqual(there - {name for names in rows() for name in names}, set())

@@ -140,7 +140,7 @@ class Site(unittest.TestCase):
                        input="\n".join(sorted(lines)), text=True, check=True)
 
     def test_the_api_has_the_comments_of_the_headers(self):
-        header = (ROOT / "src/runtime/options.h").read_text("utf-8")
+        header = (ROOT / "src/library/runtime/options.h").read_text("utf-8")
         for struct, field in (("Options", "data"), ("Tls", "key")):
             comment = re.search(rf"// (.*)\n.* {field} = {{}};\n| {field} = .*// (.*)", header)
             shown = re.sub("<.*?>", "", self.pages[f"api/structraft_1_1{struct}.html"])

@@ -28,7 +28,7 @@ class Notice(unittest.TestCase):
         self.expect(re.findall(r'from "([@\w][\w/-]*)";', scripts))
 
     def test_it_names_the_packages_of_codemirror(self):
-        locked = json.loads(read("src/lab/codemirror/package-lock.json"))["packages"]
+        locked = json.loads(read("src/laboratory/lab/codemirror/package-lock.json"))["packages"]
         self.expect([path.rpartition("node_modules/")[2] for path in locked if path])
 
     def test_it_ends_neither_a_comment_nor_a_script(self):

@@ -25,7 +25,7 @@ def rows(page):
 
 class Pages(unittest.TestCase):
     def in_sources(self, files, pattern):
-        found = {name for file in (ROOT / "src").glob(files) if "_test" not in file.name
+        found = {name for file in ROOT.glob(f"src/*/{files}") if "_test" not in file.name
                  for name in re.findall(pattern, file.read_text("utf-8"), re.M)}
         self.assertTrue(found, pattern)
         return found

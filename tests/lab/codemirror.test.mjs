@@ -62,7 +62,8 @@ test("a letter replaces several lines", async () => {
 });
 
 test("tsc finds no mistake", () => {
-  const [ui, codemirror] = ["src/page/ui", "src/lab/codemirror"].map((each) => resolve(each));
+  const [ui, codemirror] =
+    ["src/laboratory/page/ui", "src/laboratory/lab/codemirror"].map((each) => resolve(each));
   const packages = join(dirname(process.env.RAFTLAB), "node_modules", "*");
   const project = join(folder, "tsconfig.json");
   writeFileSync(project, JSON.stringify({ extends: join(ui, "tsconfig.json"), include: [codemirror],

@@ -50,7 +50,8 @@ test("200 runs are the same as in the terminal, to the byte", async () => {
 
 test("mistakes have the same place and words as in the terminal", async () => {
   const ask = worker();
-  const cases = readFileSync("src/scenario/language/mistakes_test.txt", "utf8").split(/^== /m);
+  const cases = readFileSync("src/laboratory/scenario/language/mistakes_test.txt", "utf8")
+    .split(/^== /m);
   let differ = 0;
   for (const each of cases.slice(1)) {
     const [name, ...lines] = each.split("\n");

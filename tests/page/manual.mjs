@@ -105,7 +105,7 @@ test("no kind of page scrolls sideways on a phone", async () => {
   const paths = process.env.RAFTLAB_PAGES?.split(" ") ?? [
     "index", "ARCHITECTURE", "CONTRIBUTING", "server/recovering", "server/troubleshooting",
     "generated/flags", "generated/metrics", "api/classraft_1_1Replica", "api/structraft_1_1Error",
-    "api/request_8h", "source/src/raft/figure2.h"];
+    "api/request_8h", "source/src/core/raft/figure2.h"];
   const page = await visit("source/NOTICE.html", { viewport: phone });
   // Indexing the whole manual again for each page would take most of the time.
   await page.route("**/workers/search*", (route) => route.fulfill({ contentType: types[".js"] }));

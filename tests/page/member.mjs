@@ -105,6 +105,6 @@ test("the page follows a cluster whose leader dies", async (context) => {
 test("tsc finds no mistake in the page's scripts", () => {
   const tsc = join(process.env.PACKAGES, "node_modules", "typescript", "bin", "tsc");
   const { status, stdout, stderr } = spawnSync(process.execPath,
-    [tsc, "--project", "src/serve/ui"], { encoding: "utf8" });
+    [tsc, "--project", "src/server/serve/ui"], { encoding: "utf8" });
   assert.equal(status, 0, stdout + stderr);
 });

@@ -8,7 +8,8 @@ import { folder, sampled, scaled, shuffled } from "./support.mjs";
 
 const bundle = join(folder, "replay.mjs");
 execFileSync("esbuild", [
-  "src/page/ui/replay.ts", "--bundle", "--format=esm", "--log-level=warning", `--outfile=${bundle}`,
+  "src/laboratory/page/ui/replay.ts", "--bundle", "--format=esm", "--log-level=warning",
+  `--outfile=${bundle}`,
 ]);
 const { Replay } = await import(pathToFileURL(bundle));
 const most = { maxBuffer: 1 << 30, encoding: "utf8" };

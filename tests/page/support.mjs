@@ -14,7 +14,7 @@ const run = promisify(execFile);
 /** Loads a package that npm has put into the build's folder. */
 export const load = createRequire(join(process.env.PACKAGES, "/"));
 
-/** `usual`, or RAFTLAB_EFFORT percent of it, at least 1, as in src/raft/effort_test_support.h. */
+/** `usual`, or RAFTLAB_EFFORT percent of it, at least 1, as in raft/effort_test_support.h. */
 export const scaled = (usual) =>
   Math.max(1, Math.floor((usual * Number(process.env.RAFTLAB_EFFORT ?? 100)) / 100));
 

@@ -1,4 +1,4 @@
-// The types of the page and of the lab fit. src/page/ui/tsconfig.json has the flags.
+// The types of the page and of the lab fit. src/laboratory/page/ui/tsconfig.json has the flags.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
@@ -7,7 +7,7 @@ import { test } from "node:test";
 
 test("tsc finds no mistake", () => {
   const tsc = join(process.env.PACKAGES, "node_modules", "typescript", "bin", "tsc");
-  for (const project of ["src/page/ui", "src/lab/ui"]) {
+  for (const project of ["src/laboratory/page/ui", "src/laboratory/lab/ui"]) {
     const { status, stdout, stderr } = spawnSync(process.execPath,
       [tsc, "--project", project], { encoding: "utf8" });
     assert.equal(status, 0, stdout + stderr);
@@ -17,7 +17,7 @@ test("tsc finds no mistake", () => {
 test("every kind of fact that the page names is in the schema", () => {
   const schema = JSON.stringify(JSON.parse(readFileSync("docs/trace.schema.json", "utf8")));
   const known = new Set([...schema.matchAll(/"kind":\{"const":"(\w+)"/g)].map((found) => found[1]));
-  const folder = "src/page/ui";
+  const folder = "src/laboratory/page/ui";
   const named = readdirSync(folder).filter((name) => name.endsWith(".ts")).flatMap((name) => {
     const source = readFileSync(join(folder, name), "utf8");
     return [...source.matchAll(/fact\.kind [!=]== "(\w+)"/g)].map((found) => found[1]);

@@ -186,7 +186,7 @@ class Damage(RescueTest):
         member.kill()
         log = max(member.data.glob("log-*"))
         data = log.read_bytes()
-        header = data.rindex(b"RECORD-B")  # the layout is that of src/wal/segment.cpp
+        header = data.rindex(b"RECORD-B")  # the layout is that of src/library/wal/segment.cpp
         log.write_bytes(data[:header + 56 + int.from_bytes(data[header + 8:][:8], "little")])
         self.assertEqual(inspected(member.data)[1]["verdict"], "damaged")
         self.expect(run("recover", "--data", member.data, "--yes"), 0, "Recovered")

@@ -25,7 +25,7 @@ TRY_AGAIN = 75
 
 class Names(WatchedTest):
     def test_the_manual_and_the_metrics_have_exactly_the_alarms_of_the_source(self):
-        source = (ROOT / "src/node/event.cpp").read_text("utf-8")
+        source = (ROOT / "src/library/node/event.cpp").read_text("utf-8")
         labels = re.findall(r'Code::\w+,\s+"(\w+)"', source.split("auto alarmLabels")[1])
         table = manual.section(manual.page("server/troubleshooting"), "Alarms", subsections=False)
         self.assertCountEqual(re.findall(r"^\| `(\w+)` \|", table, re.M), labels)

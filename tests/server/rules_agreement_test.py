@@ -1,7 +1,7 @@
 """Draws users and calls of each command, and compares who may run them with a real Redis.
 
 RAFTLAB_SEEDS=1..500 chooses other seeds. The real one is the first redis-server in PATH, from
-version 7.0 on. It has no rules for databases: src/redis/acl/rules_test.cpp covers those.
+version 7.0 on. It has no rules for databases: src/server/redis/acl/rules_test.cpp covers those.
 """
 
 import collections

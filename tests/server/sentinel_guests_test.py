@@ -9,7 +9,7 @@ from support.marks import THOROUGH, mark
 from support.process import PATIENCE, until
 from support.skips import need
 
-SPARE_PLACES = 64  # as in src/serve/limits.h
+SPARE_PLACES = 64  # as in src/server/serve/limits.h
 PREDIS = r"""
 require 'Predis/Autoloader.php';
 Predis\Autoloader::register();

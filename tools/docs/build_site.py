@@ -17,7 +17,7 @@ import tempfile
 from collections.abc import Iterator
 from xml.etree import ElementTree
 
-from headers import INSTALLED, ROOT, for_doxygen
+from headers import INSTALLED, ROOT, for_doxygen, path_of
 from markup import finished
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -108,7 +108,7 @@ class Stage:
         for compound in ElementTree.parse(work / "tags.xml").getroot():
             if compound.get("kind") == "file":
                 folder = pathlib.Path(compound.findtext("path", "")).name
-                file = ROOT / "src" / folder / compound.findtext("name", "")
+                file = ROOT / path_of(f"{folder}/{compound.findtext('name')}")
                 self.api_pages[file] = f"api/{compound.findtext('filename')}"
             elif compound.get("kind") in ("class", "struct", "concept", "namespace"):
                 self.entries += api_entries(compound)
@@ -203,7 +203,7 @@ def build(work: pathlib.Path, has_lab: bool) -> pathlib.Path:
     shutil.copytree(ROOT / "docs", work / "docs")
     stage = Stage(work / "docs")
     stage.add_api(work)
-    for file in ("LICENSE", "NOTICE", *(f"src/{header}" for header in INSTALLED)):
+    for file in ("LICENSE", "NOTICE", *map(path_of, INSTALLED)):
         stage.add_source(ROOT / file)
     for page in (*(ROOT / name for name in TOP_PAGES), *sorted(ROOT.glob("docs/**/*.md"))):
         stage.add_page(page)

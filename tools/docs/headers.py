@@ -10,8 +10,13 @@ INSTALLED: list[str] = re.findall(
 SPECIALISATION = r"template <.*>\nstruct std::(?s:.*?)};"
 
 
-def source(path: str) -> str:
-    return (ROOT / "src" / path).read_text("utf-8")
+def path_of(header: str) -> str:
+    """From the root, for a header as an #include names it."""
+    return next(ROOT.glob(f"src/*/{header}")).relative_to(ROOT).as_posix()
+
+
+def source(header: str) -> str:
+    return (ROOT / path_of(header)).read_text("utf-8")
 
 
 def commented(text: str) -> list[tuple[str, list[str], list[str]]]:
@@ -49,7 +54,8 @@ def for_doxygen(header: str) -> str:
     """The header with its plain comments as those of doxygen. The first describes the file."""
     (first, opening, _), *rest = commented(re.sub(SPECIALISATION, "", source(header)))
     lines = ["/// @file", *doxygen_comment(opening), "///",
-             f'/// <a href="../source/src/{header}.html">Read the whole header.</a>', "", first]
+             f'/// <a href="../source/{path_of(header)}.html">Read the whole header.</a>',
+             "", first]
     for code, above, behind in rest:
         if not code or re.match(r"#|}$|namespace|using [\w:]+(==)?;", code):
             lines.append(code)  # doxygen would give its comment to another declaration

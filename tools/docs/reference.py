@@ -16,7 +16,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from http.client import HTTPConnection
 from typing import Any
 
-from headers import INSTALLED, ROOT, commented, outside_code, source
+from headers import INSTALLED, ROOT, commented, outside_code, path_of, source
 
 sys.path.insert(0, str(ROOT))
 from tests.support.ports import reserve  # noqa: E402
@@ -169,8 +169,8 @@ def lower_first(name: str) -> str:
 
 
 def server_events(kinds: Iterable[str]) -> set[tuple[str, str]]:
-    """The kind and the name of each LogEntry that src/serve/member/ spells out."""
-    text = "".join(file.read_text("utf-8") for file in (ROOT / "src/serve/member").iterdir()
+    """The kind and the name of each LogEntry that src/server/serve/member/ spells out."""
+    text = "".join(file.read_text("utf-8") for file in (ROOT / "src/server/serve/member").iterdir()
                    if file.suffix in (".h", ".cpp") and "_test" not in file.name)
     for constant, value in re.findall(r'char\* (\w+) = (".*");', source("serve/member/log.h")):
         text = text.replace(constant, value)
@@ -191,7 +191,8 @@ def events() -> Blocks:
            "may reword its message.")
     yield "## Events of the runtime"
     yield ("The server's JSON log has these names in `event`. A C++ program gets a struct of "
-           "[`node/event.h`](../../src/node/event.h), such as `raft::node::event::Started`.")
+           "[`node/event.h`](../../src/library/node/event.h), such as "
+           "`raft::node::event::Started`.")
     yield table(("Event", "Kind", "Meaning, and fields in C++"), (
         (f"`{name}`", f"`{kinds[name]}`", meaning + "".join(it.rstrip(": ") for it in fields))
         for name, meaning, fields in rows))
@@ -214,7 +215,8 @@ def errors() -> Blocks:
     alarms = dict(re.findall(r'{Error::Code::(\w+),\s+"(\w+)"', source("node/event.cpp")))
     yield "# Error codes"
     yield ("A failed call of [the runtime](../runtime.md) returns a "
-           "[`raft::Error`](../../src/node/result.h). Decide by its kind and its code: any release "
+           "[`raft::Error`](../../src/library/node/result.h). Decide by its kind and its code: "
+           "any release "
            "may reword its message, and add codes.")
     yield "## Kinds"
     yield table(("Kind", "Meaning"), ((f"`{name}`", text) for name, text in enumerators("Kind")))
@@ -229,13 +231,14 @@ def api() -> Blocks:
     yield "# C++ API"
     yield ("These headers are installed below `raftlab/`, and their comments state the contracts. "
            "Begin with "
-           "[`runtime/replica.h`](../../src/runtime/replica.h) for [the runtime](../runtime.md), "
-           "or with [`raft/server.h`](../../src/raft/server.h) to "
+           "[`runtime/replica.h`](../../src/library/runtime/replica.h) for "
+           "[the runtime](../runtime.md), "
+           "or with [`raft/server.h`](../../src/core/raft/server.h) to "
            "[embed the core](../embedding.md).")
     for folder, headers in itertools.groupby(sorted(INSTALLED), lambda it: it.split("/")[0]):
         yield f"## {folder}/"
         yield table(("Header", "Contents"), (
-            (f"[`{header}`](../../src/{header})",
+            (f"[`{header}`](../../{path_of(header)})",
              re.split(r"(?<=\.) (?!\d)", sentence(commented(source(header))[0][1]))[0])
             for header in headers))
 

@@ -21,10 +21,10 @@ export default [
 
   {
     files: ["src/**/*.{js,ts}"],
-    ignores: ["src/lab/ui/**"],
+    ignores: ["src/laboratory/lab/ui/**"],
     languageOptions: { globals: globals.browser },
   },
-  { files: ["src/lab/ui/**/*.{js,ts}"], languageOptions: { globals: globals.worker } },
+  { files: ["src/laboratory/lab/ui/**/*.{js,ts}"], languageOptions: { globals: globals.worker } },
   { files: ["**/*.mjs"], languageOptions: { globals: globals.nodeBuiltin } },
   {
     files: ["tests/{lab,page}/**/*.mjs", "bench/page.mjs"],

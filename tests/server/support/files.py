@@ -1,6 +1,6 @@
 """Changes snapshots and backups of one block, and corrects their checksums.
 
-The layouts are those of src/wal/snapshot_file.cpp and src/wal/backup_file.cpp.
+The layouts are those of src/library/wal/snapshot_file.cpp and src/library/wal/backup_file.cpp.
 """
 
 import ctypes
@@ -27,7 +27,7 @@ def with_checksum(data, seed=0):
 
 
 def mix_bits(x):
-    """As in src/raft/random.h."""
+    """As in src/core/raft/random.h."""
     x = (x ^ x >> 30) * 0xbf58476d1ce4e5b9 % WORD
     x = (x ^ x >> 27) * 0x94d049bb133111eb % WORD
     return x ^ x >> 31
@@ -46,7 +46,7 @@ def change_snapshot(folder, change):
 
 
 def with_version_7(state):
-    """Takes a state of version 6, which ends its header (src/machine/replicated.cpp)."""
+    """Takes a state of version 6, which ends its header (src/core/machine/replicated.cpp)."""
     last = 3 + int.from_bytes(state[:4], "little")
     assert state[last] == 6
     return state[:last] + b"\7" + state[last + 1:]
@@ -60,7 +60,7 @@ def backup_with_version(data, version):
 
 
 def set_version(folder, version):
-    """In the file `member`, where format 2 adds three fields (src/node/members/roster.h)."""
+    """In the file `member`, where format 2 adds three fields (node/members/roster.h)."""
     data = (folder / "member").read_bytes()
     roster = data[PREAMBLE_BYTES:-8 if data[8] == 1 else -11] + bytes([1, version, 0])
     (folder / "member").write_bytes(with_format(data[:PREAMBLE_BYTES], 2) + with_checksum(roster))
