@@ -85,36 +85,31 @@ raftlab_floor(spec INSTALL)
 raftlab_floor(sim INSTALL LINKS trace raft)
 # The simulator takes the runtime's state machines, also where the runtime is not built.
 raftlab_publish_headers(machine Unspecified)
-raftlab_floor(check INSTALL LINKS trace spec raft)
+raftlab_floor(properties INSTALL LINKS trace spec raft)
 include(RaftlabRuntime)
 if(RAFTLAB_BUILD_PROGRAM)
-  raftlab_floor(history INSTALL LINKS linear PACKAGES fmt nlohmann_json ZLIB)
+  raftlab_floor(check INSTALL LINKS linear PACKAGES fmt nlohmann_json ZLIB)
   # Under sanitizers, tests spend much of their time here.
-  raftlab_cold(raftlab_history -O1 -O1)
+  raftlab_cold(raftlab_check -O1 -O1)
   raftlab_floor(scenario INSTALL COLD SPLIT language
-                LINKS sim check history linear explain trace kv raft
+                LINKS sim properties check linear explain trace kv raft
                 PACKAGES yaml-cpp fmt nlohmann_json)
   include(RaftlabManual)
-  raftlab_floor(hunt INSTALL COLD LINKS scenario sim check history linear explain trace kv raft
-                PACKAGES fmt nlohmann_json)
-  raftlab_floor(explore INSTALL LINKS scenario sim check history linear explain trace kv raft
-                PACKAGES fmt)
+  set(scenarios scenario sim properties check linear explain trace kv raft)
+  raftlab_floor(hunt INSTALL COLD LINKS ${scenarios} PACKAGES fmt nlohmann_json)
+  raftlab_floor(explore INSTALL LINKS ${scenarios} PACKAGES fmt)
   raftlab_cold(raftlab_explore -O2 -O1)
-  raftlab_floor(measure INSTALL COLD LINKS scenario sim check history linear explain trace kv raft
-                PACKAGES fmt nlohmann_json)
-  raftlab_floor(page INSTALL COLD LINKS scenario sim check history linear explain trace kv raft
-                PACKAGES nlohmann_json ZLIB)
-  raftlab_floor(grade INSTALL COLD SPLIT cases judge story
-                LINKS page hunt scenario sim check history linear explain trace kv raft
-                PACKAGES fmt nlohmann_json)
+  raftlab_floor(measure INSTALL COLD LINKS ${scenarios} PACKAGES fmt nlohmann_json)
+  raftlab_floor(page INSTALL COLD LINKS ${scenarios} PACKAGES nlohmann_json ZLIB)
+  raftlab_floor(autograder INSTALL COLD SPLIT cases judge story
+                LINKS page hunt ${scenarios} PACKAGES fmt nlohmann_json)
   include(RaftlabPage)
   include(RaftlabLab)
   if(RAFTLAB_BUILD_LAB)
     set_target_properties(lab PROPERTIES EXCLUDE_FROM_ALL OFF)
   endif()
   raftlab_floor(cli PROGRAM raftlab INSTALL COLD
-                LINKS grade page hunt explore measure scenario sim check history linear explain
-                      trace kv raft
+                LINKS autograder page hunt explore measure ${scenarios}
                 PACKAGES CLI11 fmt nlohmann_json)
   raftlab_own_runtime(raftlab)
   include(RaftlabCommit)

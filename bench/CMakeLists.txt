@@ -17,7 +17,7 @@ endfunction()
 
 raftlab_bench_program(core_work core_work.cpp)
 raftlab_bench_program(sim_work sim_work.cpp simulated_cluster.cpp
-                      LINKS raftlab::sim raftlab::check raftlab::kv)
+                      LINKS raftlab::sim raftlab::properties raftlab::kv)
 
 find_package(benchmark QUIET)
 if(NOT benchmark_FOUND)
@@ -26,7 +26,7 @@ if(NOT benchmark_FOUND)
 endif()
 raftlab_bench_program(core_bench core_bench.cpp LINKS benchmark::benchmark)
 raftlab_bench_program(sim_bench sim_bench.cpp simulated_cluster.cpp
-                      LINKS raftlab::sim raftlab::check raftlab::kv benchmark::benchmark)
+                      LINKS raftlab::sim raftlab::properties raftlab::kv benchmark::benchmark)
 
 raftlab_bench_program(linearizability_bench linearizability_bench.cpp histories.cpp
                       LINKS raftlab::linear benchmark::benchmark)

@@ -43,7 +43,7 @@ raft::sim::WorldSettings settingsOf(const Simulation& simulation) {
   return settings;
 }
 
-raft::check::ProgressSettings progressOf(const raft::sim::WorldSettings& settings) {
+raft::properties::ProgressSettings progressOf(const raft::sim::WorldSettings& settings) {
   return {.link = settings.link, .diskLatencyMax = settings.hosts[0].disk.latencyMax};
 }
 
@@ -53,9 +53,9 @@ class Nobody : public raft::trace::Observer {};
 
 SimulatedCluster::SimulatedCluster(const Simulation& simulation)
     : world_(settingsOf(simulation)),
-      checkers_(simulation.checked
-                    ? std::make_unique<raft::check::Checkers>(progressOf(settingsOf(simulation)))
-                    : nullptr),
+      checkers_(simulation.checked ? std::make_unique<raft::properties::Checkers>(
+                                         progressOf(settingsOf(simulation)))
+                                   : nullptr),
       nobody_(std::make_unique<Nobody>()),
       observer_(checkers_ ? *checkers_ : *nobody_) {
   awaitLeader();

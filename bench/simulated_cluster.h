@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "bench/simulation.h"
-#include "check/checkers.h"
+#include "properties/checkers.h"
 #include "sim/world.h"
 
 namespace bench {
@@ -28,7 +28,7 @@ class SimulatedCluster {
   void awaitLeader();
 
   raft::sim::World world_;
-  std::unique_ptr<raft::check::Checkers> checkers_;  // null: unchecked
+  std::unique_ptr<raft::properties::Checkers> checkers_;  // null: unchecked
   std::unique_ptr<raft::trace::Observer> nobody_;
   raft::trace::Observer& observer_;
 };

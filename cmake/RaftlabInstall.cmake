@@ -1,5 +1,5 @@
 # find_package(raftlab) for others: raftlab::raft, raftlab::kv, raftlab::linear, raftlab::trace,
-# raftlab::explain, raftlab::spec, raftlab::sim, raftlab::check; and, with COMPONENTS hunt,
+# raftlab::explain, raftlab::spec, raftlab::sim, raftlab::properties; and, with COMPONENTS hunt,
 # raftlab::hunt and raftlab::cli, for a hunter with rules of one's own (docs/hunting.md); with
 # COMPONENTS runtime, raftlab::runtime. Each library is a component of the same name.
 
@@ -86,7 +86,7 @@ install(PROGRAMS grading/gradescope/setup.sh grading/gradescope/run_autograder
 # As in the sources, so that links from page to page lead somewhere.
 install(FILES README.md ARCHITECTURE.md CHANGELOG.md CONTRIBUTING.md
         DESTINATION ${CMAKE_INSTALL_DOCDIR})
-install(DIRECTORY docs examples histories DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(DIRECTORY docs examples DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
 if(PROJECT_IS_TOP_LEVEL)
   include(RaftlabPackage)

@@ -2,7 +2,7 @@
 # program puts them together: `raftlab lab`. Nothing else needs them, or the packages below.
 #
 #   core.wasm  the core, compiled by clang 22 for WebAssembly, as one source a floor; a lesson can
-#              switch off the rule that mutants/commit-of-earlier-term.patch leaves out
+#              switch off the rule that tests/mutants/commit-of-earlier-term.patch leaves out
 #   page.js    the script of the page
 #   worker.js  that of its worker, which calls the core, and reads YAML with the package `yaml`
 #   start.js   begins with LICENSE and NOTICE, and unpacks both scripts
@@ -78,7 +78,7 @@ list(JOIN left_out "|" left_out)
 
 # A copy of this source has the switch.
 set(rules "${PROJECT_SOURCE_DIR}/src/core/raft/rules.cpp")
-set(patch "${PROJECT_SOURCE_DIR}/mutants/commit-of-earlier-term.patch")
+set(patch "${PROJECT_SOURCE_DIR}/tests/mutants/commit-of-earlier-term.patch")
 add_custom_command(
   OUTPUT "${objects}/rules.cpp"
   COMMAND "${CMAKE_COMMAND}" "-DPATCH=${patch}" "-DRULES=${rules}"
@@ -88,7 +88,8 @@ add_custom_command(
   VERBATIM)
 
 set(linked "")
-foreach(floor IN ITEMS raft kv text linear trace explain spec sim check scenario measure page lab)
+foreach(floor IN ITEMS raft kv text linear trace explain spec sim properties scenario measure
+                       page lab)
   file(GLOB sources CONFIGURE_DEPENDS "src/*/${floor}/*.cpp" "src/*/${floor}/*/*.cpp")
   list(FILTER sources EXCLUDE REGEX "(${left_out})\\.cpp$")
   set(generated "")

@@ -84,7 +84,7 @@ raftlab_script_test(
   NAME house/compiles_headers_alone THOROUGH
   COMMAND tools/compile_test.sh "${CMAKE_CXX_COMPILER}" headers "${PROJECT_BINARY_DIR}/include")
 
-# The small solution needs no part of Raftlab. tests/grader/solution_test.py follows its README.
+# The small solution needs no part of Raftlab. tests/autograder/solution_test.py follows its README.
 add_executable(solution_tests solution/tests.cpp)
 set_target_properties(solution_tests PROPERTIES CXX_STANDARD 17)
 raftlab_test_code(solution_tests -O0)

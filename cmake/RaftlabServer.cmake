@@ -53,7 +53,11 @@ file(GLOB member CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/src/server/se
 raftlab_floor(serve COLD HOT ${member} LINKS redis runtime node wal machine trace text raft posix
               PACKAGES fmt nlohmann_json)
 raftlab_floor(torment COLD LINKS serve runtime node linear text raft posix
-              TEST_LINKS redis wal machine check trace PACKAGES fmt nlohmann_json)
+              PACKAGES fmt nlohmann_json)
+if(RAFTLAB_BUILD_TESTS)
+  raftlab_floor(simulator LINKS torment serve redis runtime node wal machine linear text raft posix
+                TEST_LINKS properties trace)
+endif()
 
 add_executable(raftlab-server src/server/server_cli/main.cpp)
 # The linker keeps the first copy of a template, and serve/ is optimised more.

@@ -30,10 +30,10 @@ add_executable(raftlab-small EXCLUDE_FROM_ALL $<TARGET_OBJECTS:raftlab_page_ui>
                                               $<TARGET_OBJECTS:raftlab_small_sim>)
 # Ninja begins in the order of the names, and the longest should be first.
 raftlab_small_unit(1 FLOORS scenario)
-raftlab_small_unit(2 TARGET raftlab_small_sim FLOORS raft kv text linear spec sim check trace)
+raftlab_small_unit(2 TARGET raftlab_small_sim FLOORS raft kv text linear spec sim properties trace)
 raftlab_small_unit(3 CLI small_main command_line flags quantities)
 raftlab_small_unit(
-  4 FLOORS explain page FILES history/bytes.cpp
+  4 FLOORS explain page FILES check/bytes.cpp
   CLI catalogue challenge demo endings load play run tell terminal why write_file
       game/advice game/board game/game game/input game/line game/links game/look game/move
       game/outcome game/prompt game/servers game/words game/writes)

@@ -7,13 +7,13 @@
 # Under sanitizers, CI runs the GoogleTests of what reads a network or a data folder, has threads or
 # manages memory. The others are `thorough` there, so CI compiles the laboratory only once.
 set(RAFTLAB_SANITIZED_IN_CI
-    "^[a-z]+/(posix|kv|machine|wal|node|runtime|redis|serve|torment)/"
+    "^[a-z]+/(posix|kv|machine|wal|node|runtime|redis|serve|torment|simulator)/"
     "^core/raft/(assert|codec|command|configuration|log|log_compaction|one_of|server_set)_test")
 set(RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI "raftlab|raftlab-small|own_rules|bank_hunt")
 list(JOIN RAFTLAB_SANITIZED_IN_CI "|" RAFTLAB_SANITIZED_IN_CI)
 
 # The tests of these floors use no support of those below, such as the node's simulator.
-set(RAFTLAB_WITHOUT_SUPPORT runtime redis serve)
+set(RAFTLAB_WITHOUT_SUPPORT runtime redis serve torment)
 
 # A test that computes takes so many of ctest's slots, and one that waits takes one
 # (tools/checks.sh).
@@ -149,9 +149,8 @@ endfunction()
 function(raftlab_floor_tests name)
   cmake_parse_arguments(PARSE_ARGV 1 floor "" "" "LINKS;SUPPORT;TESTS")
   # The server's simulator starts no thread, and takes long to compile.
-  if(RAFTLAB_THREADED_TESTS AND name STREQUAL torment)
-    list(FILTER floor_SUPPORT EXCLUDE REGEX "/simulator/")
-    list(APPEND RAFTLAB_WITHOUT_SUPPORT torment)
+  if(RAFTLAB_THREADED_TESTS AND name STREQUAL simulator)
+    return()
   endif()
   # The support of a floor stands on that of the floors below: tests of sim/ may use that of raft/.
   set(support raftlab_${name}_test_support)
@@ -169,7 +168,7 @@ function(raftlab_floor_tests name)
     target_link_libraries(${support}_code PRIVATE ${support})
     # Seeded tests spend their time in these few sources.
     raftlab_test_code(${support}_code -Og)
-    if(name MATCHES "^(wal|node|torment)$")
+    if(name MATCHES "^(wal|node|simulator)$")
       raftlab_cold(${support}_code -O1 -O1) # the simulators of disk, node and server
     endif()
     set_target_properties(${support}_code PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
@@ -242,7 +241,7 @@ function(raftlab_script_test)
                                                COST 100 RUN_SERIAL ${test_SERIAL})
 
   # See RAFTLAB_SANITIZED_IN_CI.
-  set(left_out "^grade/|<TARGET_FILE:(${RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI})>")
+  set(left_out "^autograder/|<TARGET_FILE:(${RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI})>")
   if(test_THOROUGH OR
      (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND "${test_NAME} ${files}" MATCHES "${left_out}"))
     set_tests_properties(${test_NAME} PROPERTIES LABELS thorough)

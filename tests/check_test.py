@@ -19,7 +19,7 @@ import unittest
 from cli_test_support import PROGRAM, ROOT, Cli
 from support.process import await_work
 
-HISTORIES = ROOT / "histories"
+HISTORIES = ROOT / "examples/histories"
 sys.path.insert(0, str(ROOT / "tools"))
 import readme_test  # noqa: E402  (the way in which a page is read)
 

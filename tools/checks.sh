@@ -54,10 +54,10 @@ choose() {
     challenge)
       chosen=(--tests-regex '^(solution|raft|shipped)/')
       left_out="all but the challenge's solution, the core and the scenarios. To test
-  the simulator and the checkers: ./dev test --standard '^(kv|sim|spec|check|linear|scenario)/'
+  the simulator: ./dev test --standard '^(kv|sim|spec|properties|linear|scenario)/'
   the runtime:  ./dev test --standard '^(machine|wal|node|runtime)/'
-  the server:   ./dev test --standard '^(redis|server|torment)/'
-  the grader:   ./dev test --standard '^grade/'
+  the server:   ./dev test --standard '^(redis|server|torment|simulator)/'
+  the grader:   ./dev test --standard '^autograder/'
   all of these: ./dev test --standard, or with browsers, lint and sanitizers: ./dev test --all"
       ;;
     standard)

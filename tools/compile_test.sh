@@ -31,7 +31,7 @@ case $what in
   lower)
     # As one source: what they include is read once.
     find src/core/raft src/core/text src/core/linear src/core/trace src/laboratory/kv \
-      src/laboratory/explain src/laboratory/sim src/laboratory/check \
+      src/laboratory/explain src/laboratory/sim src/laboratory/properties \
       -name '*.cpp' ! -name '*_test.cpp' ! -name "*_test_support.cpp" | sort |
       sed 's/.*/#include "&"/' >"$unit"
     "$cache" "$compiler" "$@" -fno-exceptions -I . "$unit"

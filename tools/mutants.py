@@ -4,16 +4,16 @@ usage: mutants.py [NAME...] [--seeds N] [--write]     build and judge each, all 
        mutants.py --check                             whether each patch still applies
        mutants.py --build NAME                        build it, and print where its program is
 
-A mutant is a file of mutants/: lines `What:`, `Seen:`, `Fails:` and `Faults:`, then a patch of the
-real sources; some have a story in mutants/stories/ that shows it. The directed
+A mutant is a file of tests/mutants/: lines `What:`, `Seen:`, `Fails:` and `Faults:`, then a patch
+of the real sources; some have a story in its stories/ that shows it. The directed
 tests of raft/ and kv/, the shipped scenarios and three hunts search for it. Each hunt has one kind
 of judges (`raftlab hunt --judge`). If no property can find the mistake, a line `Unseen:` says why.
 
-The mutants of mutants/checkers/ plant a mistake in a checker, the simulator or the hunter. These
+The mutants of its checkers/ plant a mistake in a checker, the simulator or the hunter. These
 cannot judge themselves, so one directed test does: the patch names it in a line `Test:`, in place
 of `Seen:`, `Fails:` and `Faults:`.
 
-The mutants of mutants/timing/ break no property, but elections take longer. A line `Curve:` names
+The mutants of its timing/ break no property, but elections take longer. A line `Curve:` names
 the test of tests/curves_test.py that fails.
 
 Results are kept in build/mutants/known.json until a source changes, so a measurement that was
@@ -37,7 +37,7 @@ import tempfile
 import mutants_page
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-PATCHES = ROOT / "mutants"
+PATCHES = ROOT / "tests" / "mutants"
 WORK = ROOT / "build" / "mutants"  # a copy of the sources, and what is built of it
 TREE = WORK / "tree"
 BUILD = WORK / "build"
@@ -371,7 +371,7 @@ def main():
     for name in arguments.names:
         if name not in known:
             near = difflib.get_close_matches(name, known, 1)
-            sys.exit(f"mutants: there is no mutant '{name}' in mutants/; " +
+            sys.exit(f"mutants: there is no mutant '{name}' in tests/mutants/; " +
                      (f"did you mean '{near[0]}'?" if near else "see docs/generated/mutants.md"))
     chosen = [known[name] for name in arguments.names] or list(known.values())
     if arguments.build:

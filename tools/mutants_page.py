@@ -44,7 +44,7 @@ HEAD = """# Mutants
 
 A mutant is the program with one planted mistake. This page is for people who want to know which
 mistakes Raftlab's tests and hunts find. Each mistake is a patch of the real sources in
-[`mutants/`](../../mutants). `./dev mutants --write` measures them and writes this page.
+[`tests/mutants/`](../../tests/mutants). `./dev mutants --write` measures them and writes this page.
 The runtime has [mutants of its own](../testing.md#the-runtimes-simulator).
 
 Five independent methods search for each mistake of the protocol:
@@ -79,7 +79,7 @@ shrinking; it depends on the machine, so it is only a guide. A hunt that finds n
 the runs of `./dev mutants --seeds N`.
 
 *Steps* is the length of the scenario that the hunt for properties shrinks. In brackets is that of
-the written one in [`mutants/stories/`](../../mutants/stories)."""
+the written one in [`tests/mutants/stories/`](../../tests/mutants/stories)."""
 
 
 HEAD_OF_UNSEEN = """## Mistakes that no property finds
@@ -93,13 +93,13 @@ HEAD_OF_RARE = "These violate none in {runs} runs, and may in more:"
 HEAD_OF_CHECKERS = """## Who checks the checkers?
 
 A mistake in a checker, the simulator or the hunter hides mistakes of the protocol, and no hunt
-finds it. So each mistake in [`mutants/checkers/`](../../mutants/checkers) has a directed test that
+finds it. So each mistake in [`checkers/`](../../tests/mutants/checkers) has a directed test that
 fails with it."""
 
 
 HEAD_OF_TIMING = """## Late elections
 
-With a mistake in [`mutants/timing/`](../../mutants/timing), a cluster keeps its promises, but
+With a mistake in [`timing/`](../../tests/mutants/timing), a cluster keeps its promises, but
 elections take longer or fail more often. A [measured](../measure.md) curve then differs from that
 of the paper, of the thesis or of a small model, and a test of
 [`tests/curves_test.py`](../../tests/curves_test.py) fails."""
@@ -113,7 +113,7 @@ def items(texts):
 
 def described(mutants):
     """What their patches say."""
-    return items(f"[{each.name}](../../mutants/{each.where}): {each.header['What']}" +
+    return items(f"[{each.name}](../../tests/mutants/{each.where}): {each.header['What']}" +
                  (f" Source: {each.header['Seen']}" if "Seen" in each.header else "")
                  for each in mutants)
 

@@ -17,18 +17,18 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 PRESETS = ("release", "sanitizers", "threads")
 # This builds the programs that the searches run, and shows that they pass with the usual seeds.
 BUILD = ("./dev test --standard "
-         "'^((node|torment)/Seeded.NoRun|redis/WithoutASavepoint|cli/command_line.Server$)'")
+         "'^((node|simulator)/Seeded.NoRun|redis/WithoutASavepoint|cli/command_line.Server$)'")
 STORE_TESTS = ("*Savepoint*:WaitingCrowd.*:SortedSets.FollowAModel*:Streams.AMemberThatLoads*:"
                "Elements.ByKey*:StoreHunt.FindsNothing*")
 # The programs that take RAFTLAB_SEEDS, with their tests, and the seeds of about a minute.
-GENERATORS = (("node_test", "Seeded.NoRun*", 1000), ("torment_test", "Seeded.NoRun*", 1000),
+GENERATORS = (("node_test", "Seeded.NoRun*", 1000), ("simulator_test", "Seeded.NoRun*", 1000),
               ("redis_test", STORE_TESTS, 15))
 # A job that takes so many seconds, with its build, has failed.
 USUAL_LIMIT = 20 * 60
 LONG_LIMIT = 90 * 60
 # These analyse or compile the whole project, or grade dozens of programs.
 LONG_JOBS = re.compile(
-    r"lint_with_the_analyzer|arm64/|determinism/the_program|grade/(course|verdicts)")
+    r"lint_with_the_analyzer|arm64/|determinism/the_program|autograder/(course|verdicts)")
 
 
 def limit_of(job: str) -> int:

@@ -3,10 +3,10 @@
 usage: runtime_mutants.py [NAME...] [--effort PERCENT]    build and run each, all if none is named
        runtime_mutants.py --check                         whether each patch still applies
 
-A mutant is a file of mutants/runtime/: a line `What:`, then a patch of the real sources. The tests
-Seeded.NoRun* search for it, with RAFTLAB_EFFORT at PERCENT. More lines may follow `What:`:
+A mutant is a file of tests/mutants/runtime/: a line `What:`, then a patch of the real sources. The
+tests Seeded.NoRun* search for it, with RAFTLAB_EFFORT at PERCENT. More lines may follow `What:`:
 
-    Test:   SUITE.NAME    instead, each such test of node/ or torment/ must find it on its own
+    Test:   SUITE.NAME    instead, each such test of node/ or the server must find it on its own
     Effort: PERCENT       it must be found with at most this effort; CI has 100
 
 Exit code 1: a mutant is not found, or a patch does not apply.
@@ -34,7 +34,7 @@ def header(patch: pathlib.Path, key: str) -> list[str]:
 
 def known_tests() -> dict[str, str]:
     """Returns the program that has each test."""
-    return {".".join(name): f"{floor}_test" for floor in ("torment", "node")
+    return {".".join(name): f"{floor}_test" for floor in ("simulator", "torment", "node")
             for source in mutants.ROOT.glob(f"src/*/{floor}/**/*_test.cpp")
             for name in re.findall(r"^TEST(?:_F)?\((\w+),\s*(\w+)\)",
                                    source.read_text(encoding="utf-8"), re.M)}

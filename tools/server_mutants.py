@@ -3,7 +3,7 @@
 usage: server_mutants.py [NAME...] [--seed N] [--time TIME]    build and torment each, or all
        server_mutants.py --check                               whether each patch still applies
 
-The mutants are the files of mutants/server/, and two of mutants/runtime/. Torment draws all kinds
+The mutants are the files of tests/mutants/server/, and two of runtime/. Torment draws all kinds
 of faults. A mistake counts as found only if the run fails with its symptom. One needs power cuts,
 and is skipped without root. Exit code 1: a mutant is not found, or a patch does not apply.
 """

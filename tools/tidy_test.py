@@ -51,14 +51,14 @@ class Layers(unittest.TestCase):
 
     def test_sim_and_check_do_not_know_each_other_even_in_tests(self):
         self.assertEqual(
-            found("src/laboratory/sim/bus.cpp", '\n#include "check/all.h"\n'),
-            ['2: "check/all.h" in sim/'])
+            found("src/laboratory/sim/bus.cpp", '\n#include "properties/all.h"\n'),
+            ['2: "properties/all.h" in sim/'])
         self.assertEqual(
-            found("src/laboratory/check/all_test.cpp", '#include "sim/bus.h"\n'),
-            ['1: "sim/bus.h" in check/'])
+            found("src/laboratory/properties/all_test.cpp", '#include "sim/bus.h"\n'),
+            ['1: "sim/bus.h" in properties/'])
 
     def test_scenario_knows_both_but_not_cli(self):
-        text = '#include "sim/world.h"\n#include "check/all.h"\n#include "cli/story.h"\n'
+        text = '#include "sim/world.h"\n#include "properties/all.h"\n#include "cli/story.h"\n'
         self.assertEqual(found("src/laboratory/scenario/run/run.cpp", text),
                          ['3: "cli/story.h" in scenario/'])
 
@@ -140,7 +140,7 @@ class Nondeterminism(unittest.TestCase):
         for name in tidy.BANNED_HEADERS:
             with self.subTest(name):
                 text = f"#include <{name}>\n"
-                self.assertEqual(found("src/laboratory/check/a.cpp", text), [f"1: <{name}>"])
+                self.assertEqual(found("src/laboratory/properties/a.cpp", text), [f"1: <{name}>"])
 
     def test_the_store_has_lua_but_no_clock_thread_or_file(self):
         self.assertEqual(found("src/server/redis/a.cpp", "#include <lua.hpp>\n#include <cmath>\n"),

@@ -8,6 +8,7 @@ PARTS: dict[str, tuple[str, ...]] = {
     "server": ("library", "core"),
 }
 
+BELOW_SCENARIO = ("sim", "properties", "check", "linear", "explain", "trace", "kv", "raft")
 # Each floor, and the floors below it along the lines of the tower.
 BELOW: dict[str, tuple[str, ...]] = {
     "raft": (),
@@ -19,7 +20,7 @@ BELOW: dict[str, tuple[str, ...]] = {
     "explain": ("trace", "raft"),
     "spec": (),
     "sim": ("trace", "machine", "raft"),  # only the headers of machine/
-    "check": ("trace", "spec", "raft"),
+    "properties": ("trace", "spec", "raft"),
     "machine": ("raft",),
     "wal": ("raft",),
     "node": ("machine", "wal", "raft"),
@@ -27,25 +28,20 @@ BELOW: dict[str, tuple[str, ...]] = {
     "redis": ("machine", "raft"),
     "serve": ("redis", "runtime", "node", "wal", "machine", "trace", "text", "raft", "posix"),
     "torment": ("serve", "runtime", "node", "linear", "text", "raft", "posix"),
+    "simulator": ("torment", "serve", "redis", "runtime", "node", "machine", "linear", "raft"),
     "server_cli": ("torment", "serve", "text"),
-    "history": ("linear", "text"),
-    "scenario": ("sim", "check", "history", "linear", "explain", "trace", "kv", "raft"),
-    "hunt": ("scenario", "sim", "check", "history", "linear", "explain", "trace", "kv", "raft"),
-    "explore": ("scenario", "sim", "check", "history", "linear", "explain", "trace", "kv", "raft"),
-    "measure": ("scenario", "sim", "check", "history", "linear", "explain", "trace", "kv", "raft"),
-    "page": ("scenario", "sim", "check", "history", "linear", "explain", "trace", "kv", "raft"),
-    "grade": ("page", "hunt", "scenario", "sim", "check", "history", "linear", "explain", "trace",
-              "text", "kv", "raft", "posix"),
-    "cli": ("grade", "page", "hunt", "explore", "measure", "scenario", "sim", "check", "history",
-            "linear", "explain", "trace", "text", "kv", "raft"),
-    "lab": ("page", "measure", "scenario", "sim", "check", "history", "linear", "explain", "trace",
-            "kv", "raft"),
+    "check": ("linear", "text"),
+    "scenario": BELOW_SCENARIO,
+    **dict.fromkeys(("hunt", "explore", "measure", "page"), ("scenario", *BELOW_SCENARIO)),
+    "autograder": ("page", "hunt", "scenario", *BELOW_SCENARIO, "text", "posix"),
+    "cli": ("autograder", "page", "hunt", "explore", "measure", "scenario", *BELOW_SCENARIO,
+            "text"),
+    "lab": ("page", "measure", "scenario", *BELOW_SCENARIO),
 }
 # What the tests of a floor may use besides.
 BELOW_TESTS: dict[str, tuple[str, ...]] = {
-    **dict.fromkeys(("node", "runtime"), ("check", "linear", "trace", "text")),
+    **dict.fromkeys(("node", "runtime"), ("properties", "linear", "trace", "text")),
     "redis": ("hunt", *BELOW["hunt"], "text"),
-    "torment": ("redis", "machine"),
 }
 # The rooms of a floor, each with those that it may use. Beside them stands what uses libraries.
 ROOMS: dict[str, tuple[str, ...]] = {
@@ -60,8 +56,8 @@ NODE_ROOMS = ("node", "node/directory", "node/wire", "node/members", "node/links
               "node/offline")
 ROOMS.update({room: NODE_ROOMS[:place] for place, room in enumerate(NODE_ROOMS)})
 # These have the standard library and their LIBRARIES, and nothing that differs from run to run.
-LOWER = ("raft", "kv", "text", "linear", "trace", "explain", "spec", "sim", "check", "machine",
-         "wal", "node", "redis")
+LOWER = ("raft", "kv", "text", "linear", "trace", "explain", "spec", "sim", "properties",
+         "machine", "wal", "node", "redis")
 LIBRARIES = {
     "wal": ("xxhash.h",),
     "node": ("xxhash.h",),

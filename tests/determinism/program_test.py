@@ -19,7 +19,7 @@ OTHER = ROOT / "build" / "sanitizers" / "raftlab"
 SAYINGS = (
     (("run", "scenarios/challenge", "scenarios/paper"), 0),
     (("run", "scenarios", "--json", "--seed", "2"), 0),
-    (("check", *sorted(map(str, (ROOT / "histories").glob("*.*")))), 1),
+    (("check", *sorted(map(str, (ROOT / "examples/histories").glob("*.*")))), 1),
     (("hunt", "--seeds", "1..100"), 0),
 )
 HOW_LONG_IT_TOOK = re.compile(r", in .* \(\d+ runs? a second\)")

@@ -23,7 +23,7 @@ class Mutants(Cli):
     def build(self, name):
         core = shutil.copytree(ROOT / "src/core/raft", self.folder / "src/core/raft")
         self.call(0, "env", f"GIT_CEILING_DIRECTORIES={self.folder.parent}", "git", "apply",
-                  ROOT / "mutants" / f"{name}.patch")
+                  ROOT / "tests/mutants" / f"{name}.patch")
         sources = sorted(each.name for each in core.glob("*.cpp") if "_test" not in each.name)
         self.file("core.cpp", "".join(f'#include "raft/{each}"\n' for each in sources))
         cache = ["ccache"] if shutil.which("ccache") else []

@@ -19,7 +19,7 @@ async function failureOf(...program) {
 }
 
 const mistake = (...words) =>
-  failureOf("python3", "-B", resolve("tests/grader/programs/mistakes.py"), ...words);
+  failureOf("python3", "-B", resolve("tests/autograder/programs/mistakes.py"), ...words);
 
 /** All text of the page, with each tab, at the failure and one sentence before it. */
 async function wordsOf(page) {

@@ -27,7 +27,7 @@ FOLDERS = {
     "cli": ("cli", USUAL | {"needs": ("raftlab",)}),
     "compatibility": ("released", USUAL | {"needs": ("raftlab",), "sanitizers": False}),
     "deploy": ("deploy", USUAL | {"sanitizers": False}),
-    "grader": ("grade", USUAL | {"needs": ("raftlab",)}),
+    "autograder": ("autograder", USUAL | {"needs": ("raftlab",)}),
     "house": ("house", USUAL | {"sanitizers": False}),
     "runtime": ("runtime", USUAL | {"needs": ("bank",), "computes": False}),
     "server": ("server", USUAL | {"needs": ("raftlab-server",), "computes": False}),

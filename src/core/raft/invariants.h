@@ -1,6 +1,6 @@
 // The invariants of one server: in each state, and from one state to the next, whatever the inputs.
 //
-// Figure 3's properties, which concern all servers (check/), rely on them. To check a step, take
+// Figure 3's properties, which concern all servers, rely on them. To check a step, take
 // Vitals::of() before it and call brokenInvariant() after it.
 #pragma once
 #include <optional>

@@ -12,15 +12,15 @@ namespace {
 // The exit code for one file.
 int readAndJudge(const std::string& path, const std::string& name, const Options& options) {
   const std::string shown = printable(name);
-  history::Bytes bytes(path, interrupted);
-  if (bytes.peek() == history::Bytes::end && !bytes.wrong().empty()) {
+  check::Bytes bytes(path, interrupted);
+  if (bytes.peek() == check::Bytes::end && !bytes.wrong().empty()) {
     blame(name, "{}", bytes.wrong());
     return exitBadInput;
   }
-  history::HistoryOptions reading = options.reading;
+  check::HistoryOptions reading = options.reading;
   reading.bytes = options.judging.memory;
-  const history::HistoryRead read = history::readHistory(bytes, reading);
-  for (const history::MistakeInLine& each : read.mistakes) {
+  const check::HistoryRead read = check::readHistory(bytes, reading);
+  for (const check::MistakeInLine& each : read.mistakes) {
     printError(mistakeText(name, each.mistake, each.line));
   }
   if (read.interrupted) {
@@ -34,14 +34,14 @@ int readAndJudge(const std::string& path, const std::string& name, const Options
   }
   if (!read.history) return exitBadInput;
   if (!read.note.empty()) printError(fmt::format("{}:{}\n", shown, read.note));
-  history::JudgeOptions judging = options.judging;
+  check::JudgeOptions judging = options.judging;
   judging.firstAlone = options.quiet;
   judging.interrupted = interrupted;
   Progress progress(isatty(fileno(stderr)) == 1);
   judging.onWait = [&](const std::string& text) {
     progress.say("{}: {} (Ctrl-C ends it)", shown, text);
   };
-  const history::Judgement judgement = history::judge(*read.history, judging);
+  const check::Judgement judgement = check::judge(*read.history, judging);
   progress.clear();
   print(options.json ? jsonOf(judgement, name)
                      : textOf(judgement, name,

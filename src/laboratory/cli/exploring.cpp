@@ -140,8 +140,8 @@ class Exploring {
   std::string findingText() const {
     if (!result_.violated) return goalText();
     if (result_.violated == explore::failedAssertion) return "a failed assertion";
-    if (result_.violated == check::Property::Invariant) return "a violation of an invariant";
-    return std::string("a violation of ") + check::nameOf(*result_.violated);
+    if (result_.violated == properties::Property::Invariant) return "a violation of an invariant";
+    return std::string("a violation of ") + properties::nameOf(*result_.violated);
   }
   std::string goalText() const { return "'" + options_.goal + "'"; }
   const char* checksText() const {

@@ -1,9 +1,9 @@
 // Finds out what a directory contains, and builds a copy of it (docs/reference/grading.md).
 #include <algorithm>
 
+#include "autograder/process/program.h"
 #include "cli/grading.h"
 #include "cli/load.h"
-#include "grade/process/program.h"
 
 namespace raft::cli {
 namespace {
@@ -89,33 +89,34 @@ void copySupport(const fs::path& from, const fs::path& to) {
 
 }  // namespace
 
-Built buildDirectory(const fs::path& directory, const grade::TempFolder& scratch,
-                     const grade::Options& grader) {
+Built buildDirectory(const fs::path& directory, const autograder::TempFolder& scratch,
+                     const autograder::Options& grader) {
   const std::string shown = text::quoted(directory.string());
   const std::optional<Recipe> recipe = recipeFor(directory);
   if (!recipe) {
-    return {grade::Finding{.rule = "protocol",
-                           .sentence = shown + " is a directory without a program.",
-                           .advice = "It needs a lab of MIT 6.5840, my_raft.py, .js, .cpp, .go or "
-                                     ".sh, or MyRaft.java. Or name your program after --."}};
+    return {autograder::Finding{.rule = "protocol",
+                                .sentence = shown + " is a directory without a program.",
+                                .advice =
+                                    "It needs a lab of MIT 6.5840, my_raft.py, .js, .cpp, .go or "
+                                    ".sh, or MyRaft.java. Or name your program after --."}};
   }
   const fs::path work = scratch.folderOf("work");
   const fs::path support = scratch.folderOf("support");
   if (const std::string why = recipe->isLab ? "" : whyNotCopied(directory, work); !why.empty()) {
-    return {grade::Finding{
+    return {autograder::Finding{
         .rule = "protocol",
         .sentence = fmt::format("{} {}, so the grader cannot copy it.", shown, why),
         .advice = "Give your program a directory of its own, or name its command after --."}};
   }
   if (!recipe->support.empty()) copySupport(recipe->support, support);
   constexpr std::chrono::minutes longest(10);
-  grade::Program builder({"sh", "-c", scriptFor(*recipe, grader.user.has_value()), work,
-                          fs::canonical(directory), support},
-                         grader.stop, {.first = {longest, longest}}, grader.user);
-  grade::Answer answer;
+  autograder::Program builder({"sh", "-c", scriptFor(*recipe, grader.user.has_value()), work,
+                               fs::canonical(directory), support},
+                              grader.stop, {.first = {longest, longest}}, grader.user);
+  autograder::Answer answer;
   if (const auto error = builder.acquire()->step("\n", 1, answer)) {
-    const bool hasEnded = error->kind == grade::ProcessError::Kind::CannotStart;
-    return {grade::Finding{
+    const bool hasEnded = error->kind == autograder::ProcessError::Kind::CannotStart;
+    return {autograder::Finding{
         .rule = "protocol",
         .sentence = "The build of " + shown + (hasEnded ? " failed." : " did not finish in time."),
         .stderrTail = error->stderrTail}};

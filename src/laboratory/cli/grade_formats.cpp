@@ -23,11 +23,11 @@ const char* gradeWord(Grade grade) {
 
 Json textOrNull(const std::string& text) { return text.empty() ? Json() : Json(text); }
 
-int pointsOf(const grade::TestResult& test) {
-  return test.outcome == grade::Outcome::Passed ? 1 : 0;
+int pointsOf(const autograder::TestResult& test) {
+  return test.outcome == autograder::Outcome::Passed ? 1 : 0;
 }
 
-Json testAsJson(const grade::TestResult& test) {
+Json testAsJson(const autograder::TestResult& test) {
   return {{"name", test.name},
           {"part", test.part},
           {"title", test.title},
@@ -41,21 +41,21 @@ Json testAsJson(const grade::TestResult& test) {
           {"points", pointsOf(test)}};
 }
 
-Json findingAsJson(const grade::Finding& finding) {
+Json findingAsJson(const autograder::Finding& finding) {
   return {{"sentence", finding.sentence},
           {"advice", finding.advice},
           {"lastWords", finding.stderrTail}};
 }
 
-Json failureAsJson(const grade::Failure& failure, const Graded& graded) {
-  const grade::Finding finding = failure.record.finding.value_or(grade::Finding{});
+Json failureAsJson(const autograder::Failure& failure, const Graded& graded) {
+  const autograder::Finding finding = failure.record.finding.value_or(autograder::Finding{});
   Json out = {{"test", failure.test},
               {"seed", failure.record.seed},
               {"rule", finding.rule},
               {"section", finding.section}};
   out.update(findingAsJson(finding));
   out["events"] = Json::array();
-  for (const grade::StoryLine& event : graded.events) {
+  for (const autograder::StoryLine& event : graded.events) {
     const std::chrono::duration<double, std::milli> time = event.time - Time{};
     out["events"].push_back({{"time", time.count()}, {"sentence", event.sentence}});
   }
@@ -70,13 +70,13 @@ std::string asciiTextOf(const Json& json) {
 }
 
 // Why a test has no point. Empty if it has passed.
-std::string feedbackOn(const grade::TestResult& test, const Graded& graded) {
+std::string feedbackOn(const autograder::TestResult& test, const Graded& graded) {
   if (test.finding) {
     return fmt::format("{}\nTo repeat it, grade with --topic {} --seeds {}{}\n",
                        findingText(*test.finding, {}), test.name, test.seed,
                        graded.fair ? " --fair" : "");
   }
-  if (test.outcome != grade::Outcome::NotRun || !test.note.empty()) return test.note;
+  if (test.outcome != autograder::Outcome::NotRun || !test.note.empty()) return test.note;
   if (graded.report.interrupted) return "Not run, because grading was interrupted.";
   return graded.report.cannotStart ? "Not run, because the program did not start."
                                    : "Not run, because an earlier test failed.";
@@ -111,19 +111,19 @@ struct JunitCase {
   int maxPoints = 0;  // 0: the case is no test
 };
 
-JunitCase junitCaseOf(const grade::TestResult& test, const Graded& graded) {
-  const grade::Report& report = graded.report;
+JunitCase junitCaseOf(const autograder::TestResult& test, const Graded& graded) {
+  const autograder::Report& report = graded.report;
   switch (test.outcome) {
-    case grade::Outcome::Passed: return {test.name};
-    case grade::Outcome::Skipped: return {test.name, "skipped", test.note};
-    case grade::Outcome::Inconclusive: return {test.name, "error", test.note, "inconclusive"};
-    case grade::Outcome::Failed: {
-      const grade::Finding finding = test.finding.value_or(grade::Finding{});
+    case autograder::Outcome::Passed: return {test.name};
+    case autograder::Outcome::Skipped: return {test.name, "skipped", test.note};
+    case autograder::Outcome::Inconclusive: return {test.name, "error", test.note, "inconclusive"};
+    case autograder::Outcome::Failed: {
+      const autograder::Finding finding = test.finding.value_or(autograder::Finding{});
       const bool isShown = report.failure && report.failure->test == test.name;
       return {test.name, "failure", finding.sentence, finding.rule,
               isShown ? failureText(*report.failure, graded, {}) : findingText(finding, {})};
     }
-    case grade::Outcome::NotRun: break;
+    case autograder::Outcome::NotRun: break;
   }
   if (!test.note.empty()) return {test.name, "error", test.note, "time limit"};
   // Readers count a skipped test as harmless, so it needs a failure beside it.
@@ -175,10 +175,10 @@ std::string junitSuite(const std::string& part, const std::vector<JunitCase>& ca
 }  // namespace
 
 std::string gradedAsJson(const Graded& graded, const Options& options) {
-  const grade::Report& report = graded.report;
+  const autograder::Report& report = graded.report;
   const Seeds seeds = seedsToGrade(options);
   Json tests = Json::array();
-  for (const grade::TestResult& test : report.tests) tests.push_back(testAsJson(test));
+  for (const autograder::TestResult& test : report.tests) tests.push_back(testAsJson(test));
   std::vector<std::string> notes = report.notes;
   if (std::string why = strictSentence(graded); !why.empty()) notes.push_back(std::move(why));
   notes.insert(notes.end(), graded.fileNotes.begin(), graded.fileNotes.end());
@@ -191,16 +191,16 @@ std::string gradedAsJson(const Graded& graded, const Options& options) {
       {"failure", report.failure ? failureAsJson(*report.failure, graded) : Json()},
       {"cannotStart", report.cannotStart ? findingAsJson(*report.cannotStart) : Json()},
       {"notes", notes},
-      {"points", countOf(report, grade::Outcome::Passed)},
+      {"points", countOf(report, autograder::Outcome::Passed)},
       {"maxPoints", report.tests.size()}};
   return asciiTextOf(out);
 }
 
 // The format: https://gradescope-autograders.readthedocs.io/en/latest/specs/
 std::string gradedForGradescope(const Graded& graded) {
-  const grade::Report& report = graded.report;
+  const autograder::Report& report = graded.report;
   Json tests = Json::array();
-  for (const grade::TestResult& test : report.tests) {
+  for (const autograder::TestResult& test : report.tests) {
     tests.push_back({{"name", test.name + ": " + test.title},
                      {"score", pointsOf(test)},
                      {"max_score", 1},
@@ -210,7 +210,7 @@ std::string gradedForGradescope(const Graded& graded) {
   const Json extra = {{"verdict", gradeWord(gradeOf(graded))},
                       {"level", report.cannotStart ? Json() : Json(report.level)}};
   // Without `output_format`, Gradescope would render the program's debug output as HTML.
-  return asciiTextOf({{"score", countOf(report, grade::Outcome::Passed)},
+  return asciiTextOf({{"score", countOf(report, autograder::Outcome::Passed)},
                       {"output", feedbackText(graded)},
                       {"output_format", "text"},
                       {"extra_data", extra},
@@ -218,14 +218,14 @@ std::string gradedForGradescope(const Graded& graded) {
 }
 
 std::string gradedAsJunit(const Graded& graded) {
-  const grade::Report& report = graded.report;
+  const autograder::Report& report = graded.report;
   std::vector<std::pair<std::string, std::vector<JunitCase>>> parts;
   if (report.cannotStart) {
     parts.push_back({"program",
                      {{"starts", "error", report.cannotStart->sentence, "cannot start",
                        findingText(*report.cannotStart, {})}}});
   }
-  for (const grade::TestResult& test : report.tests) {
+  for (const autograder::TestResult& test : report.tests) {
     if (parts.empty() || parts.back().first != test.part) parts.push_back({test.part, {}});
     JunitCase& added = parts.back().second.emplace_back(junitCaseOf(test, graded));
     added.points = pointsOf(test);

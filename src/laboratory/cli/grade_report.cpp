@@ -7,7 +7,7 @@
 namespace raft::cli {
 namespace {
 
-using grade::TestResult;
+using autograder::TestResult;
 
 // A text that may contain any bytes, as one harmless line.
 std::string oneLine(std::string_view text, const Options& options) {
@@ -39,7 +39,7 @@ std::string boldParagraph(std::string_view text, const Options& options) {
   return options.style().bold(text::trimmed(paragraph(text, options))) + "\n";
 }
 
-std::string levelText(const grade::Report& report, const Options& options) {
+std::string levelText(const autograder::Report& report, const Options& options) {
   const char* seen = report.level == 1   ? "commands"
                      : report.level == 2 ? "commands and state"
                                          : "commands, state and messages";
@@ -52,10 +52,10 @@ std::string levelText(const grade::Report& report, const Options& options) {
       options);
 }
 
-std::string inColourOf(grade::Outcome outcome, const std::string& text, const Style& style) {
-  if (outcome == grade::Outcome::Passed) return style.good(text);
-  if (outcome == grade::Outcome::Failed) return style.bad(text);
-  return outcome == grade::Outcome::Skipped ? style.faint(text) : style.bold(text);
+std::string inColourOf(autograder::Outcome outcome, const std::string& text, const Style& style) {
+  if (outcome == autograder::Outcome::Passed) return style.good(text);
+  if (outcome == autograder::Outcome::Failed) return style.bad(text);
+  return outcome == autograder::Outcome::Skipped ? style.faint(text) : style.bold(text);
 }
 
 std::string headingOf(const std::string& part) {
@@ -63,18 +63,20 @@ std::string headingOf(const std::string& part) {
   return part == "clients" ? "Clients (§8)" : "The " + part;
 }
 
-std::string notRunText(const grade::Report& report, const Options& options) {
-  const auto first = std::ranges::find(report.tests, grade::Outcome::NotRun, &TestResult::outcome);
+std::string notRunText(const autograder::Report& report, const Options& options) {
+  const auto first =
+      std::ranges::find(report.tests, autograder::Outcome::NotRun, &TestResult::outcome);
   if (first == report.tests.end()) return {};
-  const std::uint64_t count = countOf(report, grade::Outcome::NotRun);
+  const std::uint64_t count = countOf(report, autograder::Outcome::NotRun);
   return text::counted(count, "test was", "tests were") + " not run.\n" +
          paragraph(first->note, options);
 }
 
 // A table of the tests that have a result, by part.
-std::string testsText(const grade::Report& report, const Options& options) {
+std::string testsText(const autograder::Report& report, const Options& options) {
   std::vector<TestResult> tests = report.tests;
-  std::erase_if(tests, [](const auto& test) { return test.outcome == grade::Outcome::NotRun; });
+  std::erase_if(tests,
+                [](const auto& test) { return test.outcome == autograder::Outcome::NotRun; });
   std::size_t words = 0;
   std::size_t names = 0;
   for (const TestResult& test : tests) {
@@ -103,10 +105,10 @@ std::string testsText(const grade::Report& report, const Options& options) {
 
 // "✗ 7 tests passed, 1 failed".
 std::string tallyText(const Graded& graded, const Options& options) {
-  using enum grade::Outcome;
-  const grade::Report& report = graded.report;
+  using enum autograder::Outcome;
+  const autograder::Report& report = graded.report;
   std::string out = text::counted(countOf(report, Passed), "test") + " passed";
-  for (const grade::Outcome outcome : {Failed, Inconclusive, Skipped}) {
+  for (const autograder::Outcome outcome : {Failed, Inconclusive, Skipped}) {
     const std::uint64_t count = countOf(report, outcome);
     if (count != 0) out += fmt::format(", {} {}", count, outcomeWord(outcome));
   }
@@ -119,7 +121,7 @@ std::string tallyText(const Graded& graded, const Options& options) {
   }
 }
 
-std::string challengeText(const grade::Report& report, const Options& options) {
+std::string challengeText(const autograder::Report& report, const Options& options) {
   if (!report.solvesChallenge.value_or(false)) return {};
   std::string out = "Your program solves the challenge.";
   if (report.failure && report.failure->record.finding &&
@@ -133,7 +135,7 @@ std::string challengeText(const grade::Report& report, const Options& options) {
 }
 
 // After a pass of the paper's tests: more seeds, and the optional parts that did not run.
-std::string nextStepsSentence(const grade::Report& report, const Options& options) {
+std::string nextStepsSentence(const autograder::Report& report, const Options& options) {
   const auto lacks = [&](const char* part) {
     return std::ranges::count(report.tests, part, &TestResult::part) == 0;
   };
@@ -150,7 +152,7 @@ std::string nextStepsSentence(const grade::Report& report, const Options& option
 }
 
 // What a pass has shown, and what it has not. Only whole parts show something.
-std::string passText(const grade::Report& report, const Options& options) {
+std::string passText(const autograder::Report& report, const Options& options) {
   const bool ranPaper = options.topic.empty() || options.topic == "paper";
   if (!options.replay.empty() || !options.watch.empty() ||
       (!ranPaper && options.topic != "challenge"))
@@ -164,7 +166,7 @@ std::string passText(const grade::Report& report, const Options& options) {
             report.notes.empty() ? "" : ", and apart from the notes above"),
         options);
   }
-  if (const std::uint64_t skipped = countOf(report, grade::Outcome::Skipped); skipped != 0) {
+  if (const std::uint64_t skipped = countOf(report, autograder::Outcome::Skipped); skipped != 0) {
     out += paragraph(fmt::format("{} skipped, so these runs show less.",
                                  text::counted(skipped, "test was", "tests were")),
                      options);
@@ -186,13 +188,13 @@ std::string notesText(const Graded& graded, const Options& options) {
   return out;
 }
 
-std::string eventsText(const std::vector<grade::StoryLine>& events, const Options& options,
+std::string eventsText(const std::vector<autograder::StoryLine>& events, const Options& options,
                        const std::string& heading = "The last events") {
   std::size_t times = 0;
-  for (const grade::StoryLine& each : events)
+  for (const autograder::StoryLine& each : events)
     times = std::max(times, trace::text(each.time).size());
   std::string out;
-  for (const grade::StoryLine& each : events) {
+  for (const autograder::StoryLine& each : events) {
     out += hanging(fmt::format("  {:>{}}  ", trace::text(each.time), times), times + 4,
                    each.sentence, options);
   }
@@ -201,18 +203,18 @@ std::string eventsText(const std::vector<grade::StoryLine>& events, const Option
 
 }  // namespace
 
-std::string_view outcomeWord(grade::Outcome outcome) {
+std::string_view outcomeWord(autograder::Outcome outcome) {
   switch (outcome) {
-    case grade::Outcome::Passed: return "passed";
-    case grade::Outcome::Failed: return "failed";
-    case grade::Outcome::Inconclusive: return "inconclusive";
-    case grade::Outcome::Skipped: return "skipped";
-    case grade::Outcome::NotRun: break;
+    case autograder::Outcome::Passed: return "passed";
+    case autograder::Outcome::Failed: return "failed";
+    case autograder::Outcome::Inconclusive: return "inconclusive";
+    case autograder::Outcome::Skipped: return "skipped";
+    case autograder::Outcome::NotRun: break;
   }
   return "not run";
 }
 
-std::string findingText(const grade::Finding& finding, const Options& options) {
+std::string findingText(const autograder::Finding& finding, const Options& options) {
   std::string out = boldParagraph(finding.sentence, options) + paragraph(finding.advice, options);
   if (!finding.section.empty()) {
     out += paragraph(fmt::format("Rule: {} ({})", finding.rule, finding.section), options);
@@ -222,9 +224,9 @@ std::string findingText(const grade::Finding& finding, const Options& options) {
   return out;
 }
 
-std::string failureText(const grade::Failure& failure, const Graded& graded,
+std::string failureText(const autograder::Failure& failure, const Graded& graded,
                         const Options& options) {
-  std::string out = findingText(failure.record.finding.value_or(grade::Finding{}), options);
+  std::string out = findingText(failure.record.finding.value_or(autograder::Finding{}), options);
   out += eventsText(graded.events, options) + "\n";
   if (failure.scenario.empty() && options.replay.empty()) {
     if (!graded.file.empty()) out += fmt::format("All lines of this run are in {}.\n", graded.file);
@@ -236,7 +238,7 @@ std::string failureText(const grade::Failure& failure, const Graded& graded,
 }
 
 std::string feedbackText(const Graded& graded) {
-  const grade::Report& report = graded.report;
+  const autograder::Report& report = graded.report;
   const Options plain = {};
   if (report.cannotStart) {
     return "Your program did not start, so it has no points yet.\nCheck the names of your files "
@@ -247,12 +249,12 @@ std::string feedbackText(const Graded& graded) {
   out += notRunText(report, plain) + challengeText(report, plain);
   out += paragraph(strictSentence(graded), plain);
   if (!report.failure) return out;
-  out += "\n" + findingText(report.failure->record.finding.value_or(grade::Finding{}), plain);
+  out += "\n" + findingText(report.failure->record.finding.value_or(autograder::Finding{}), plain);
   return out + eventsText(graded.events, plain);
 }
 
 std::string reportText(const Graded& graded, const Options& options) {
-  const grade::Report& report = graded.report;
+  const autograder::Report& report = graded.report;
   std::string out = levelText(report, options) + "\n" + testsText(report, options);
   out += eventsText(graded.story, options, "One run") + "\n";
   out += notesText(graded, options) + tallyText(graded, options) + challengeText(report, options);

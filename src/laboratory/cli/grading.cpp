@@ -10,9 +10,9 @@
 
 #include <unistd.h>
 
+#include "autograder/words.h"
+#include "check/cores.h"
 #include "cli/load.h"
-#include "grade/words.h"
-#include "history/cores.h"
 
 namespace raft::cli {
 namespace {
@@ -21,8 +21,8 @@ constexpr std::size_t eventsPerFailure = 10;
 constexpr std::size_t eventsPerStory = 200;
 
 // The user that --user names. Prints why the program cannot run as that user, and returns none.
-std::optional<grade::User> userToRunAs(const std::string& name) {
-  const std::optional<grade::User> user = grade::userNamed(name);
+std::optional<autograder::User> userToRunAs(const std::string& name) {
+  const std::optional<autograder::User> user = autograder::userNamed(name);
   const char* problem = !user            ? "there is no such user; create one with useradd"
                         : user->id == 0  ? "this user is root; name one without privileges"
                         : geteuid() != 0 ? "only root can change the user; run the grader with sudo"
@@ -32,31 +32,31 @@ std::optional<grade::User> userToRunAs(const std::string& name) {
 }
 
 // The grader takes the end of its time for an interruption. This makes a result of that report.
-void noteTimeLimit(grade::Report& report, Duration limit) {
+void noteTimeLimit(autograder::Report& report, Duration limit) {
   report.interrupted = false;
   if (report.testsEnded) return;
   const std::string when =
       report.lastTest.empty() ? "before the first test" : "in the test " + report.lastTest;
-  for (grade::TestResult& test : report.tests) {
-    if (test.outcome != grade::Outcome::NotRun) continue;
+  for (autograder::TestResult& test : report.tests) {
+    if (test.outcome != autograder::Outcome::NotRun) continue;
     test.note =
         fmt::format("Grading reached its time limit of {} {}. An unfinished test earns no point.",
-                    grade::spanText(limit), when);
+                    autograder::spanText(limit), when);
   }
 }
 
-grade::Options graderOptions(const Options& options, Progress& progress) {
+autograder::Options graderOptions(const Options& options, Progress& progress) {
   const Seeds seeds = seedsToGrade(options);
-  grade::Options out = {.command = options.command,
-                        .topic = options.watch.empty() ? options.topic : options.watch,
-                        .firstSeed = seeds.first,
-                        .lastSeed = seeds.last,
-                        .threads = history::cores(),
-                        .stop = interrupted,
-                        .keepGoing = options.keepGoing,
-                        .strict = options.strict,
-                        .fair = options.fair,
-                        .keepsPassedRun = !options.watch.empty()};
+  autograder::Options out = {.command = options.command,
+                             .topic = options.watch.empty() ? options.topic : options.watch,
+                             .firstSeed = seeds.first,
+                             .lastSeed = seeds.last,
+                             .threads = check::cores(),
+                             .stop = interrupted,
+                             .keepGoing = options.keepGoing,
+                             .strict = options.strict,
+                             .fair = options.fair,
+                             .keepsPassedRun = !options.watch.empty()};
   if (options.electionTimeout) out.longestTimeout = options.electionTimeout->most;
   if (options.time) {
     using Clock = std::chrono::steady_clock;
@@ -86,11 +86,12 @@ bool namesDirectory(const std::vector<std::string>& command) {
 }
 
 // If the program is a directory, it builds that first, and sets `remarks`.
-grade::Replayed buildAndRun(grade::Options grader, const std::optional<std::string>& replayed,
-                            Progress& progress, std::vector<std::string>& remarks) {
-  std::optional<grade::TempFolder> scratch;
+autograder::Replayed buildAndRun(autograder::Options grader,
+                                 const std::optional<std::string>& replayed, Progress& progress,
+                                 std::vector<std::string>& remarks) {
+  std::optional<autograder::TempFolder> scratch;
   if (namesDirectory(grader.command)) {
-    grade::Options builder = grader;
+    autograder::Options builder = grader;
     builder.stop = [&] {
       progress.say("building; the first time, that may take a minute");
       return grader.stop();
@@ -102,19 +103,20 @@ grade::Replayed buildAndRun(grade::Options grader, const std::optional<std::stri
     grader.fair &= !built.isLab;  // the adapter decides what a lab reports
     remarks = std::move(built.remarks);
   }
-  if (replayed) return grade::replay(grader, *replayed);
-  grade::Replayed out = {.report = grade::grade(grader)};
+  if (replayed) return autograder::replay(grader, *replayed);
+  autograder::Replayed out = {.report = autograder::grade(grader)};
   out.record = std::exchange(out.report.passedRun, {});
   return out;
 }
 
 // Runs the tests, or plays `replayed`.
-grade::Replayed runGrader(const Options& options, const std::optional<std::string>& replayed,
-                          std::optional<grade::User> user, std::vector<std::string>& remarks) {
+autograder::Replayed runGrader(const Options& options, const std::optional<std::string>& replayed,
+                               std::optional<autograder::User> user,
+                               std::vector<std::string>& remarks) {
   Progress progress;
-  grade::Options grader = graderOptions(options, progress);
+  autograder::Options grader = graderOptions(options, progress);
   grader.user = user;
-  grade::Replayed out;
+  autograder::Replayed out;
   try {
     out = buildAndRun(grader, replayed, progress, remarks);
   } catch (const std::system_error& error) {
@@ -147,17 +149,17 @@ std::string commandWith(std::vector<std::string> words, const Options& options) 
 }
 
 // Adds what belongs to the report's failure, and writes its file.
-void explainFailure(const grade::Failure& failure, Graded& graded, const Options& options) {
-  graded.events = grade::lastEvents(failure.record, eventsPerFailure);
+void explainFailure(const autograder::Failure& failure, Graded& graded, const Options& options) {
+  graded.events = autograder::lastEvents(failure.record, eventsPerFailure);
   if (!options.replay.empty()) {
     graded.file = options.replay;
     graded.repeat = commandWith({"--replay", graded.file, "--html", "failure.html"}, options);
     return;
   }
   const bool repeats = !failure.scenario.empty();
-  graded.file = repeats
-                    ? writeOwnFile(failure.scenario, "failure", ".yaml", options)
-                    : writeOwnFile(grade::transcriptOf(failure.record), "failure", ".txt", options);
+  graded.file =
+      repeats ? writeOwnFile(failure.scenario, "failure", ".yaml", options)
+              : writeOwnFile(autograder::transcriptOf(failure.record), "failure", ".txt", options);
   if (graded.file.empty()) {
     graded.fileNotes.emplace_back("The failure cannot be written into the current directory.");
   }
@@ -172,10 +174,10 @@ void explainFailure(const grade::Failure& failure, Graded& graded, const Options
 
 // Writes the page of the failure, or else of `replayed`, and adds a note about it. Returns false if
 // the file cannot be written.
-bool writeGradedPage(Graded& graded, const grade::Record& replayed, const std::string& text,
+bool writeGradedPage(Graded& graded, const autograder::Record& replayed, const std::string& text,
                      const Options& options) {
-  const grade::Report& report = graded.report;
-  const std::optional<grade::Failure>& failure = report.failure;
+  const autograder::Report& report = graded.report;
+  const std::optional<autograder::Failure>& failure = report.failure;
   // A failure that does not repeat can get its page only now.
   const bool isDue =
       failure ? failure->scenario.empty() || !options.watch.empty() : !graded.story.empty();
@@ -185,12 +187,12 @@ bool writeGradedPage(Graded& graded, const grade::Record& replayed, const std::s
         "{} is not written: there is no failed run to show. Try --watch election.", options.html));
     return true;
   }
-  const auto test = failure
-                        ? std::ranges::find(report.tests, failure->test, &grade::TestResult::name)
-                        : report.tests.begin();
+  const auto test =
+      failure ? std::ranges::find(report.tests, failure->test, &autograder::TestResult::name)
+              : report.tests.begin();
   const std::string title = test == report.tests.end() ? options.replay : test->title;
-  const std::string page = failure ? grade::pageOf(failure->record, title, failure->scenario)
-                                   : grade::pageOf(replayed, title, text);
+  const std::string page = failure ? autograder::pageOf(failure->record, title, failure->scenario)
+                                   : autograder::pageOf(replayed, title, text);
   if (!options.html.empty() && !writeFile(options.html, page, "--html: ")) return false;
   const std::string file =
       !options.html.empty()
@@ -223,13 +225,13 @@ int exitCodeOf(Grade grade) {
 }
 
 // The grade without regard to notes.
-Grade gradeOfTests(const grade::Report& report) {
-  const auto has = [&](grade::Outcome outcome) { return countOf(report, outcome) != 0; };
+Grade gradeOfTests(const autograder::Report& report) {
+  const auto has = [&](autograder::Outcome outcome) { return countOf(report, outcome) != 0; };
   if (report.interrupted) return Grade::Interrupted;
   if (report.cannotStart) return Grade::CannotStart;
-  if (report.failure || has(grade::Outcome::Failed)) return Grade::Failed;
-  const bool isOpen = has(grade::Outcome::Inconclusive) || has(grade::Outcome::NotRun);
-  return isOpen || !has(grade::Outcome::Passed) ? Grade::Inconclusive : Grade::Passed;
+  if (report.failure || has(autograder::Outcome::Failed)) return Grade::Failed;
+  const bool isOpen = has(autograder::Outcome::Inconclusive) || has(autograder::Outcome::NotRun);
+  return isOpen || !has(autograder::Outcome::Passed) ? Grade::Inconclusive : Grade::Passed;
 }
 
 bool failsByNotesAlone(const Graded& graded) {
@@ -240,9 +242,9 @@ bool failsByNotesAlone(const Graded& graded) {
 
 }  // namespace
 
-std::uint64_t countOf(const grade::Report& report, grade::Outcome outcome) {
+std::uint64_t countOf(const autograder::Report& report, autograder::Outcome outcome) {
   return static_cast<std::uint64_t>(
-      std::ranges::count(report.tests, outcome, &grade::TestResult::outcome));
+      std::ranges::count(report.tests, outcome, &autograder::TestResult::outcome));
 }
 
 Grade gradeOf(const Graded& graded) {
@@ -256,7 +258,7 @@ std::string strictSentence(const Graded& graded) {
 }
 
 Seeds seedsToGrade(const Options& options) {
-  return options.seeds.value_or(Seeds{1, grade::defaultSeeds});
+  return options.seeds.value_or(Seeds{1, autograder::defaultSeeds});
 }
 
 int grade(const Options& options) {
@@ -275,17 +277,17 @@ int grade(const Options& options) {
     if (!text) return exitBadInput;
   }
   Graded graded = {.strict = options.strict, .fair = options.fair};
-  grade::Replayed ran = runGrader(options, text, user, graded.fileNotes);
+  autograder::Replayed ran = runGrader(options, text, user, graded.fileNotes);
   if (!ran.mistakes.empty()) {
     printError(mistakesText(options.replay, text.value_or(""), ran.mistakes));
     return exitBadInput;
   }
   // The files come first: a closed pipe ends the program when it prints.
   graded.report = std::move(ran.report);
-  const grade::Report& report = graded.report;
+  const autograder::Report& report = graded.report;
   if (report.failure) explainFailure(*report.failure, graded, options);
   if (!options.watch.empty() && !report.failure && !ran.record.events.empty())
-    graded.story = grade::lastEvents(ran.record, eventsPerStory);
+    graded.story = autograder::lastEvents(ran.record, eventsPerStory);
   bool written = writeGradedPage(graded, ran.record, text.value_or(""), options);
   written = writeResultFiles(graded, options) && written;
   if (options.json) {

@@ -5,23 +5,23 @@
 #include <string_view>
 #include <vector>
 
+#include "autograder/grade.h"
+#include "autograder/process/temp_folder.h"
+#include "autograder/story/story.h"
 #include "cli/options.h"
-#include "grade/grade.h"
-#include "grade/process/temp_folder.h"
-#include "grade/story/story.h"
 
 namespace raft::cli {
 
 struct Graded {
-  grade::Report report = {};
+  autograder::Report report = {};
   bool strict = false;                      // a note of the report fails
   bool fair = false;                        // Options::fair
   std::vector<std::string> fileNotes = {};  // about files and the build; --strict allows them
   // The next three belong to the report's failure, and are empty without one.
-  std::vector<grade::StoryLine> events = {};
+  std::vector<autograder::StoryLine> events = {};
   std::string file = {};    // the failure's scenario or transcript; empty if not written
   std::string repeat = {};  // a command for a shell
-  std::vector<grade::StoryLine> story = {};  // of a passing run, for --watch
+  std::vector<autograder::StoryLine> story = {};  // of a passing run, for --watch
 };
 
 enum class Grade : std::uint8_t { Passed, Failed, CannotStart, Inconclusive, Interrupted };
@@ -30,7 +30,7 @@ enum class Grade : std::uint8_t { Passed, Failed, CannotStart, Inconclusive, Int
 Grade gradeOf(const Graded& graded);
 // Why the grade is Failed although no test has failed, as a sentence. Otherwise empty.
 std::string strictSentence(const Graded& graded);
-std::uint64_t countOf(const grade::Report& report, grade::Outcome outcome);
+std::uint64_t countOf(const autograder::Report& report, autograder::Outcome outcome);
 // The seeds of each test.
 Seeds seedsToGrade(const Options& options);
 
@@ -60,26 +60,26 @@ std::string writeOwnFile(std::string text, std::string_view stem, std::string_vi
 
 // The program that a directory contains.
 struct Built {
-  std::optional<grade::Finding> failure = {};  // if it is set, nothing else is
+  std::optional<autograder::Finding> failure = {};  // if it is set, nothing else is
   std::vector<std::string> command = {};
   bool isLab = false;                     // of MIT 6.5840
   std::vector<std::string> remarks = {};  // what the adapter has found out
 };
 // Builds it in `scratch`, as the user of `grader`. It only reads the directory. Throws
 // std::system_error.
-Built buildDirectory(const std::filesystem::path& directory, const grade::TempFolder& scratch,
-                     const grade::Options& grader);
+Built buildDirectory(const std::filesystem::path& directory, const autograder::TempFolder& scratch,
+                     const autograder::Options& grader);
 
 // grade_report.cpp
 
 // "passed", "not run".
-std::string_view outcomeWord(grade::Outcome outcome);
+std::string_view outcomeWord(autograder::Outcome outcome);
 // The whole report for a terminal. Requires a program that has started.
 std::string reportText(const Graded& graded, const Options& options);
 // What the program did, the advice, the rule and the end of the program's standard error, as lines.
-std::string findingText(const grade::Finding& finding, const Options& options);
+std::string findingText(const autograder::Finding& finding, const Options& options);
 // The failure's findingText(), its last events and the command that repeats it.
-std::string failureText(const grade::Failure& failure, const Graded& graded,
+std::string failureText(const autograder::Failure& failure, const Graded& graded,
                         const Options& options);
 // The tally, the notes and the failure, for a student who has none of the grader's files.
 std::string feedbackText(const Graded& graded);

@@ -3,8 +3,8 @@
 #include <chrono>
 #include <filesystem>
 
+#include "check/bytes.h"
 #include "cli/play.h"
-#include "history/bytes.h"
 #include "scenario/yaml.h"
 #include "trace/notation.h"
 
@@ -151,7 +151,7 @@ LessonRow checkSubmission(const std::filesystem::path& path, const std::vector<L
   if (!is_regular_file(symlink_status(path, error))) {
     return {.detail = "cannot be read: expected a regular file"};
   }
-  history::Bytes bytes(path.string(), interrupted);
+  check::Bytes bytes(path.string(), interrupted);
   const std::string content(bytes.ahead(maxSubmissionBytes + 1));
   if (!bytes.wrong().empty()) return {.detail = bytes.wrong()};
   if (content.size() > maxSubmissionBytes) {

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
+#include "check/judgement.h"
 #include "cli/terminal.h"
 #include "explore/bounds.h"
-#include "history/judgement.h"
 #include "scenario/language/words.h"
 #include "scenario/run/run.h"
 
@@ -43,11 +43,11 @@ struct Options {
   std::optional<Duration> time = {};  // no run begins after this real time
   bool untilFirstFinding = false;
   std::string out = {};  // a folder or a file for the findings; empty: they are printed
-  check::Judges judges = {};
+  properties::Judges judges = {};
   std::string program = "raftlab";  // the program in the advice for a finding
 
-  history::HistoryOptions reading = {};
-  history::JudgeOptions judging = {};
+  check::HistoryOptions reading = {};
+  check::JudgeOptions judging = {};
 
   std::vector<std::string> vary = {};          // "pre-vote: [off, on]": a curve for each value
   std::optional<std::uint32_t> overTime = {};  // draw this percentile over the time of the run
@@ -61,7 +61,7 @@ struct Options {
 
   std::vector<std::string> command = {};  // the program to grade, and its arguments
   std::string language = {};              // of a new program; empty: none is wanted
-  std::string topic = {};                 // one of grade::topics(); empty: all tests
+  std::string topic = {};                 // one of autograder::topics(); empty: all tests
   std::string watch = {};                 // the test to run and show; empty: none
   std::string replay = {};                // the file of a failure; empty: the tests run
   std::string junit = {};                 // a file for the results; empty: none

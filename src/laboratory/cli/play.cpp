@@ -32,8 +32,8 @@ std::string allHold(std::uint64_t expectations) {
 // "ElectionSafety is violated", "1 of 2 expectations failed", or both. Empty if neither is so.
 std::string failedText(const scenario::Result& result) {
   std::vector<std::string> properties;
-  for (const check::Violation& each : result.violations) {
-    const std::string name(check::nameOf(each));
+  for (const properties::Violation& each : result.violations) {
+    const std::string name(properties::nameOf(each));
     if (std::ranges::count(properties, name) == 0) properties.push_back(name);
   }
   std::vector<std::string> parts;
@@ -58,9 +58,10 @@ std::string violationText(const Loaded& loaded, const Outcome& outcome, const Op
         wrapped(options.shown(trace::sentence(fact, names)), std::max(options.width, 60u), 16);
     led += line.replace(0, 16, fmt::format("{:>14}  ", trace::text(fact.time)));
   }
-  for (const check::Violation& violation : outcome.result.violations) {
-    out += fmt::format("{} is violated at {}: {}\n", options.style().bad(check::nameOf(violation)),
-                       trace::text(violation.time), options.shown(check::tell(violation, names)));
+  for (const properties::Violation& violation : outcome.result.violations) {
+    out += fmt::format(
+        "{} is violated at {}: {}\n", options.style().bad(properties::nameOf(violation)),
+        trace::text(violation.time), options.shown(properties::tell(violation, names)));
     if (!led.empty()) out += "  what led there:\n" + std::exchange(led, "");
     out += "\n";
   }
@@ -77,16 +78,17 @@ std::string violationText(const Loaded& loaded, const Outcome& outcome, const Op
 
 Outcome play(scenario::Run& run, trace::FactSink* sink, const std::function<bool()>& pulse) {
   trace::Evidence evidence(sink);
-  for (const check::Property each : run.scenario().violates) evidence.expect(check::nameOf(each));
+  for (const properties::Property each : run.scenario().violates)
+    evidence.expect(properties::nameOf(each));
   trace::Narrator narrator(evidence, run.names());
-  const std::optional<check::Violation> broken = scenario::brokenBy(run, [&] {
+  const std::optional<properties::Violation> broken = scenario::brokenBy(run, [&] {
     while (!run.done() && !interrupted()) {
       run.advance(&narrator);
       if (!pulse()) break;
     }
   });
   Outcome out{.result = run.result(), .complete = run.done() || broken, .concluded = run.done()};
-  std::vector<check::Violation>& violations = out.result.violations;
+  std::vector<properties::Violation>& violations = out.result.violations;
   if (broken) violations.push_back(*broken);
   if (!violations.empty()) out.ledThere = evidence.of(violations[0].time, violations[0].servers);
   return out;

@@ -13,8 +13,8 @@ namespace {
 // its time.
 hunt::Finding failureOf(const scenario::Result& result) {
   if (!result.violations.empty()) {
-    const check::Violation& first = result.violations[0];
-    return {.kind = check::nameOf(first) + " is violated",
+    const properties::Violation& first = result.violations[0];
+    return {.kind = properties::nameOf(first) + " is violated",
             .sentence = first.own.empty() ? "" : ": " + first.sentence,
             .time = first.time};
   }

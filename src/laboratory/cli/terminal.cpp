@@ -7,7 +7,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "history/bytes.h"
+#include "check/bytes.h"
 
 namespace raft::cli {
 namespace {
@@ -70,7 +70,7 @@ std::string forShell(const std::vector<std::string>& words, bool ascii) {
 }
 
 std::optional<std::string> readFile(const std::string& path, std::size_t most) {
-  history::Bytes bytes(path, interrupted);
+  check::Bytes bytes(path, interrupted);
   const std::string_view text = bytes.ahead(most + 1);  // a device may have no end
   std::string wrong = bytes.wrong();
   if (text.size() > most) {

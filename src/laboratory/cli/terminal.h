@@ -11,7 +11,7 @@
 
 #include <fmt/format.h>
 
-#include "history/text.h"
+#include "check/text.h"
 
 namespace raft::cli {
 
@@ -47,7 +47,7 @@ int refuse(fmt::format_string<Args...> sentence, Args&&... args) {
 // The same for a mistake in a file or a folder. Returns false.
 template <class... Args>
 bool blame(std::string_view path, fmt::format_string<Args...> sentence, Args&&... args) {
-  printError(history::printable(path) + ": " + fmt::format(sentence, std::forward<Args>(args)...) +
+  printError(check::printable(path) + ": " + fmt::format(sentence, std::forward<Args>(args)...) +
              "\n");
   return false;
 }
@@ -90,9 +90,9 @@ class Progress {
   std::chrono::steady_clock::time_point said_ = {};
 };
 
-using history::inAscii;
-using history::printable;
-using history::Style;
-using history::wrapped;
+using check::inAscii;
+using check::printable;
+using check::Style;
+using check::wrapped;
 
 }  // namespace raft::cli

@@ -1,26 +1,26 @@
 // The subcommands that grade, find bugs, measure and run a store, with their flags.
+#include "autograder/grade.h"
 #include "cli/examples.h"
 #include "cli/flags.h"
-#include "grade/grade.h"
 
 namespace raft::cli {
 namespace {
 
 using scenario::Wrong;
 
-Choices<const history::ModelEntry*> models() {
-  Choices<const history::ModelEntry*> out = {{"auto", nullptr}};
-  for (const history::ModelEntry& entry : history::modelEntries) {
+Choices<const check::ModelEntry*> models() {
+  Choices<const check::ModelEntry*> out = {{"auto", nullptr}};
+  for (const check::ModelEntry& entry : check::modelEntries) {
     out.emplace_back(entry.flag, &entry);
   }
   return out;
 }
 
-const Choices<check::Judges> judges = {
+const Choices<properties::Judges> judges = {
     {"properties", {.invariants = false}},
     {"invariants", {.properties = false}},
     {"specification", {.properties = false, .invariants = false, .specification = true}}};
-const Choices<check::Judges> judgesOfStates = {judges[0], judges[1]};
+const Choices<properties::Judges> judgesOfStates = {judges[0], judges[1]};
 const Choices<bool> onOrOff = {{"on", true}, {"off", false}};
 const Choices<bool> failedCas = {{"ignored", false}, {"compared", true}};
 const Choices<std::string> languages = {{"python", "python"}, {"javascript", "javascript"},
@@ -29,12 +29,12 @@ const Choices<std::string> languages = {{"python", "python"}, {"javascript", "ja
 
 Choices<std::string> gradeTopics() {
   Choices<std::string> out;
-  for (const std::string& topic : grade::topics()) out.emplace_back(topic, topic);
+  for (const std::string& topic : autograder::topics()) out.emplace_back(topic, topic);
   return out;
 }
 
-scenario::Parsed<history::Form> parseInitial(const std::string& text) {
-  return {history::parseValue(text),
+scenario::Parsed<check::Form> parseInitial(const std::string& text) {
+  return {check::parseValue(text),
           scenario::quoted(text) + " is not a value: expected, for example, 0, \"a\" or nil"};
 }
 
@@ -60,8 +60,8 @@ void addCheck(CLI::App& check, Options& options) {
           "Stop the search in a file after this time (default: never)");
   addOption<std::uint64_t>(check, "--memory", "SIZE", options.judging.memory, parseMemory,
                            "Stop beyond this much memory (default: 2GB)");
-  addOption<history::Form>(check, "--initial", "VALUE", options.reading.initial, parseInitial,
-                           "The initial value: 0, '\"a\"' (default: nothing)");
+  addOption<check::Form>(check, "--initial", "VALUE", options.reading.initial, parseInitial,
+                         "The initial value: 0, '\"a\"' (default: nothing)");
   check.add_flag("--independent", options.reading.independent,
                  "Read each value as [key value], even if it has another form");
   addChoice(check, "--failed-cas", "WHAT", options.reading.failedCasCompared, failedCas,
@@ -151,11 +151,11 @@ void addGrade(CLI::App& grade, Options& options) {
   addChoice(grade, "--topic", "WORD", options.topic, gradeTopics(),
             "Run one test, or one part: challenge, paper, snapshots or clients");
   Choices<std::string> tests;
-  for (const std::string& name : grade::testNames()) tests.emplace_back(name, name);
+  for (const std::string& name : autograder::testNames()) tests.emplace_back(name, name);
   addChoice(grade, "--watch", "TEST", options.watch, tests,
             "Run one test, and show it as a story and a page even if it passes");
   const std::string seeds =
-      fmt::format("Run each test with these seeds (default: 1..{})", grade::defaultSeeds);
+      fmt::format("Run each test with these seeds (default: 1..{})", autograder::defaultSeeds);
   addSeeds(grade, options, seeds.c_str());
   grade.add_flag("--keep-going", options.keepGoing,
                  "Continue after a failure, and print each failed test's error");
@@ -220,7 +220,7 @@ std::vector<std::string> wordsFor(const CLI::App& command, const CLI::Option& op
   }
   if (option.check_lname("no-op")) return wordsOf(onOrOff);
   if (option.check_lname("new")) return wordsOf(languages);
-  if (option.check_lname("topic")) return grade::topics();
+  if (option.check_lname("topic")) return autograder::topics();
   return {};
 }
 

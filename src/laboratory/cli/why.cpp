@@ -188,11 +188,11 @@ int why(const Options& options) {
   if (!settings.until && isAboutTheStart(meant, scenario)) settings.until = Time(0);
   settings.followed = &*condition.value;
   scenario::Run run(scenario, settings);
-  const std::optional<check::Violation> broken =
+  const std::optional<properties::Violation> broken =
       scenario::brokenBy(run, [&] { run.finish(nullptr, interrupted); });
   if (broken) {
     return refuse("the run ends at {}: {}", scenario::durationText(broken->time),
-                  check::tell(*broken, run.names()));
+                  properties::tell(*broken, run.names()));
   }
   if (interrupted()) return exitInterrupted;
   if (isRefused(scenarios[0], run.result())) return exitBadInput;

@@ -1,17 +1,17 @@
 // The properties of Figure 3, for a search.
 //
-// check::Safety remembers who did what and when, so no two runs would reach the same state with
-// it. This keeps only what the properties need. check::Safety confirms each finding in its replay.
+// Safety (properties/) remembers who did what and when, so no two runs would reach one state with
+// it. This keeps only what the properties need. Safety confirms each finding in its replay.
 #pragma once
 #include <optional>
 #include <vector>
 
-#include "check/violation.h"
+#include "properties/violation.h"
 #include "raft/server.h"
 
 namespace raft::explore {
 
-using check::Property;
+using properties::Property;
 
 // The past of a run. It names no server.
 struct History {

@@ -14,7 +14,7 @@ auto hashesOf(const auto& value) {
 
 }  // namespace
 
-Model::Model(const Bounds& bounds, check::Judges judges, Reductions reductions)
+Model::Model(const Bounds& bounds, properties::Judges judges, Reductions reductions)
     : bounds_(bounds), judges_(judges), reductions_(reductions), sound_(reductions) {}
 
 State Model::initial() {

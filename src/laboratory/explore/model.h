@@ -64,7 +64,7 @@ class Model {
   };
   using Visit = std::function<void(const Successor&)>;
 
-  Model(const Bounds& bounds, check::Judges judges, Reductions reductions);
+  Model(const Bounds& bounds, properties::Judges judges, Reductions reductions);
   Model(const Model&) = delete;
 
   State initial();
@@ -111,7 +111,7 @@ class Model {
   void auditPair(Id host, Id message);
 
   const Bounds bounds_;
-  const check::Judges judges_;
+  const properties::Judges judges_;
   const Reductions reductions_;
   Reductions sound_;
   Interned<Host> hosts_ = {};

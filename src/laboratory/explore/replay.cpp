@@ -181,7 +181,8 @@ bool confirms(const scenario::Scenario& scenario, const SearchOptions& options,
   scenario::Run run(scenario, {.judges = options.judges});
   if (scenario::brokenBy(run, [&] { run.finish(); })) return result.violated == failedAssertion;
   if (result.violated) {
-    return std::ranges::count(run.violations(), *result.violated, &check::Violation::property) != 0;
+    return std::ranges::count(run.violations(), *result.violated,
+                              &properties::Violation::property) != 0;
   }
   const sim::World& world = run.world();
   return options.goal({&world.server(1), &world.server(2), &world.server(3)});

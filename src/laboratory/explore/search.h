@@ -21,8 +21,8 @@ struct Counts {
 
 struct SearchOptions {
   Bounds bounds = {};
-  check::Judges judges = {};   // `specification` has no effect
-  Reductions reductions = {};  // the search starts again without one that fails its audit
+  properties::Judges judges = {};  // `specification` has no effect
+  Reductions reductions = {};      // the search starts again without one that fails its audit
   std::uint64_t maxBytes = UINT64_MAX;
   // Ends the search by returning true. With symmetry, it sees only one renaming of each state.
   std::function<bool(const Servers&)> goal = {};

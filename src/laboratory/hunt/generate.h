@@ -13,7 +13,7 @@ namespace raft::hunt {
 using scenario::Scenario;
 
 // A scenario has two phases. In the first one there are faults. In the second one all is repaired,
-// and the cluster must make progress (check/progress.h). In some scenarios, one server keeps a
+// and the cluster must make progress (properties/progress.h). In some scenarios, one server keeps a
 // handicap, or this phase lasts until progress is due. Each step has a time and one action. Equal
 // seeds give equal scenarios, with every compiler.
 Scenario generate(std::uint64_t seed);

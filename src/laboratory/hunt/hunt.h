@@ -17,7 +17,7 @@ struct HuntOptions {
   std::uint32_t threads = 1;
   bool untilFirstFinding = false;
   const sim::Rules* rules = nullptr;  // your own, or null
-  check::Judges judges = {};
+  properties::Judges judges = {};
   // Called before each run. If it returns true, no more runs begin.
   std::function<bool()> stop = {};
   // Called after each run, with the number of runs, and of those with a finding. No two calls of

@@ -73,7 +73,7 @@ struct Cluster {
   bool changesMembers = false;
   bool leases = false;        // these are safe only if no election timeout ends early
   bool hasLatecomer = false;  // a server misses the first election
-  // Whether the run ends so late that progress is due (check/progress.h).
+  // Whether the run ends so late that progress is due (properties/progress.h).
   bool awaitsProgress = false;
   bool isBusy = false;     // clients always have a command in flight, until the run ends
   std::uint64_t heir = 0;  // of loneHeir(): in some worlds, the last to ask for votes

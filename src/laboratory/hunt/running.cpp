@@ -31,16 +31,16 @@ bool goesOn(const scenario::Run& run) {
 }
 
 RunOutcome finished(scenario::Run run, trace::Narrator* narrator = nullptr) {
-  const std::optional<check::Violation> broken = scenario::brokenBy(run, [&] {
+  const std::optional<properties::Violation> broken = scenario::brokenBy(run, [&] {
     while (goesOn(run)) run.advanceByStep(narrator);
   });
-  std::vector<check::Violation> violations = run.result().violations;
+  std::vector<properties::Violation> violations = run.result().violations;
   if (broken) violations.push_back(*broken);
   RunOutcome out{
       .skipped = run.skipped(), .events = run.world().events(), .end = run.world().now()};
   if (violations.empty()) return out;
-  const check::Violation& first = violations.front();
-  out.finding = {check::nameOf(first), check::tell(first, run.names()), first.time};
+  const properties::Violation& first = violations.front();
+  out.finding = {properties::nameOf(first), properties::tell(first, run.names()), first.time};
   return out;
 }
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "history/text.h"
+#include "check/text.h"
 #include "raft/types.h"
 
 namespace raft::lab {
@@ -20,7 +20,7 @@ class Arguments {
     return next;
   }
   // Requires digits.
-  std::uint64_t number() { return history::parseCount(text()).value_or(0); }
+  std::uint64_t number() { return check::parseCount(text()).value_or(0); }
   Time time() { return Time(static_cast<std::int64_t>(number())); }
 
  private:

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "check/violation.h"
+#include "properties/violation.h"
 
 namespace raft::lab {
 namespace {
@@ -80,8 +80,8 @@ bool Futures::violates(std::string_view property, std::size_t moment, std::uint6
   Run run = begun(past(moment), future, its);
   const auto isViolated = [&] {
     return run.isViolated() &&
-           std::ranges::any_of(run.result().violations, [&](const check::Violation& each) {
-             return check::nameOf(each) == property;
+           std::ranges::any_of(run.result().violations, [&](const properties::Violation& each) {
+             return properties::nameOf(each) == property;
            });
   };
   run.finish(nullptr, isViolated);

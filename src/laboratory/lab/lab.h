@@ -44,7 +44,7 @@ class Lab {
   // The scenario, as a person would write it.
   std::string print() const;
   // Whether the scenario has the remark `# Mutant: commit-of-earlier-term`. Then a core with this
-  // mistake must run it (mutants/commit-of-earlier-term.patch).
+  // mistake must run it (tests/mutants/commit-of-earlier-term.patch).
   bool hasMutant() const;
 
  private:

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "history/text.h"
+#include "check/text.h"
 
 namespace raft::measure {
 namespace {
@@ -45,7 +45,7 @@ Line shareLine(const Curve& curve, std::int64_t most) {
     return static_cast<double>(within - values->values().begin()) /
            static_cast<double>(values->count());
   };
-  return {.name = history::printable(curve.name), .height = height};
+  return {.name = check::printable(curve.name), .height = height};
 }
 
 // By stretch of the run, the samples that began in it.
@@ -72,7 +72,7 @@ Line courseLine(const std::string& name, const std::vector<Distribution>& parts,
   const auto height = [=](int i, int all) {
     return heights[static_cast<std::size_t>(std::min(i * stretches / all, stretches - 1))];
   };
-  return {.name = history::printable(name), .height = height};
+  return {.name = check::printable(name), .height = height};
 }
 
 }  // namespace

@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "history/text.h"
+#include "check/text.h"
 #include "measure/chart.h"
 #include "measure/csv_samples.h"
 
@@ -26,7 +26,7 @@ constexpr std::string_view formulaGuard = "' ";
 bool needsGuard(std::string_view cell) {
   while (cell.starts_with(formulaGuard)) cell.remove_prefix(formulaGuard.size());
   if (cell.starts_with('\t') || cell.starts_with('\r')) return true;
-  cell = history::trimmed(cell);
+  cell = check::trimmed(cell);
   return cell.find_first_of("=+-@") == 0 && cell != "-";  // which names standard input
 }
 
@@ -47,7 +47,7 @@ std::string repeatedIn(const Curve& curve) {
     return fmt::format(
         "a sample of seed {} of {} comes again after other seeds: expected each run once; if the "
         "run has both samples, sort the rows by seed",
-        seed, history::quoted(curve.name));
+        seed, check::quoted(curve.name));
   }
   return {};
 }
@@ -106,7 +106,7 @@ std::string CsvMerger::addCurve(const Curve& from) {
   auto& [place, seeds] = found->second;
   Curve& to = curves_[place];
   if (to.unit != from.unit) {
-    return fmt::format("{} is in {}, but in {} in another file", history::quoted(from.name),
+    return fmt::format("{} is in {}, but in {} in another file", check::quoted(from.name),
                        from.unit, to.unit);
   }
   for (const Sample& each : from.samples) {
@@ -114,7 +114,7 @@ std::string CsvMerger::addCurve(const Curve& from) {
     return fmt::format(
         "seed {} of {} is in another file, too: expected one scenario, and other seeds in each "
         "file",
-        each.seed, history::quoted(from.name));
+        each.seed, check::quoted(from.name));
   }
   for (const Sample& each : from.samples) seeds.insert(each.seed);
   to.samples.insert(to.samples.end(), from.samples.begin(), from.samples.end());

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "history/text.h"
+#include "check/text.h"
 
 namespace raft::measure {
 namespace {
@@ -27,7 +27,7 @@ std::optional<double> parseNumber(std::string_view cell, double most) {
 bool mayHaveThousands(std::string_view cell) {
   const std::size_t mark = cell.find_first_of(".,");
   return mark >= 1 && mark <= 3 && cell[0] != '0' && cell.size() == mark + 4 &&
-         history::parseCount(cell.substr(mark + 1));
+         check::parseCount(cell.substr(mark + 1));
 }
 
 }  // namespace
@@ -39,7 +39,7 @@ bool isMissing(std::string_view cell) {
 }
 
 std::optional<std::uint64_t> parseSeed(std::string_view cell) {
-  if (const std::optional<std::uint64_t> seed = history::parseCount(cell)) return seed;
+  if (const std::optional<std::uint64_t> seed = check::parseCount(cell)) return seed;
   // A spreadsheet writes longer numbers as 1.23457E+11, which is another seed.
   const std::optional<double> number = parseNumber(cell, 99'999'999'999);
   if (!number || *number != std::floor(*number) || mayHaveThousands(cell)) return std::nullopt;
@@ -64,7 +64,7 @@ std::string DecimalMarks::mixed() const {
   if (withPoint_.empty() || withComma_.empty()) return {};
   return fmt::format(
       "{} has a point and {} a comma: expected one decimal mark, and no separators of thousands",
-      history::quoted(withPoint_), history::quoted(withComma_));
+      check::quoted(withPoint_), check::quoted(withComma_));
 }
 
 std::string DecimalMarks::ambiguous() const {
@@ -72,7 +72,7 @@ std::string DecimalMarks::ambiguous() const {
   return fmt::format(
       "the comma in {} may mark decimals or thousands: expected decimal points, or semicolons "
       "between the columns",
-      history::quoted(withComma_));
+      check::quoted(withComma_));
 }
 
 }  // namespace raft::measure

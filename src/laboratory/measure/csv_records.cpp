@@ -5,7 +5,7 @@
 
 #include <iconv.h>
 
-#include "history/text.h"
+#include "check/text.h"
 
 namespace raft::measure {
 namespace {
@@ -44,7 +44,7 @@ std::optional<std::string> csvText(std::string_view bytes) {
   std::optional<std::string> out(bytes);
   if (const char* encoding = wideEncodingOf(bytes)) {
     out = inUtf8(std::move(*out), encoding);
-  } else if (!history::isUtf8(bytes)) {
+  } else if (!check::isUtf8(bytes)) {
     out = inUtf8(std::move(*out), "WINDOWS-1252");
   }
   constexpr std::string_view mark = "\ufeff";

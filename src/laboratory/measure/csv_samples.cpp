@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "history/text.h"
+#include "check/text.h"
 #include "measure/csv_numbers.h"
 #include "measure/csv_records.h"
 
@@ -25,7 +25,7 @@ constexpr Result results[] = {Result::Ended, Result::NeverEnded, Result::NeverBe
 
 // In lower case, without the blanks around it.
 std::string wordIn(std::string_view field) {
-  std::string out(history::trimmed(field));
+  std::string out(check::trimmed(field));
   for (char& c : out) c = 'A' <= c && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   return out;
 }
@@ -33,7 +33,7 @@ std::string wordIn(std::string_view field) {
 // The number of fields up to the last one that is not empty.
 std::size_t widthOf(const Record& record) {
   std::size_t out = record.size();
-  while (out > 0 && history::trimmed(record[out - 1]).empty()) --out;
+  while (out > 0 && check::trimmed(record[out - 1]).empty()) --out;
   return out;
 }
 
@@ -51,7 +51,7 @@ Header headerOf(Record record) {
   if (record[0].starts_with(mark)) record[0].erase(0, mark.size());
   Header out{.width = widthOf(record)};
   for (std::string& field : record) {
-    out.padded = out.padded || history::trimmed(field) != field;
+    out.padded = out.padded || check::trimmed(field) != field;
     field = wordIn(field);
   }
   for (std::size_t i = 0; i < columnNames.size(); ++i) {
@@ -114,7 +114,7 @@ struct Cells {
 
 // Reads a sample from these cells. A sentence if that is impossible.
 std::string readSample(const Cells& cells, Sample& out) {
-  using history::quoted;
+  using check::quoted;
   const std::optional<std::uint64_t> seed = parseSeed(cells.seed);
   if (!seed) {
     const bool isRounded = cells.seed.contains("E+") || cells.seed.contains("e+");
@@ -127,7 +127,7 @@ std::string readSample(const Cells& cells, Sample& out) {
   }
   if (std::ranges::count(units, wordIn(cells.unit)) == 0) {
     return quoted(cells.unit) + " is no unit: expected " +
-           history::orList({std::begin(units), std::end(units)});
+           check::orList({std::begin(units), std::end(units)});
   }
   const auto advice = [](std::string_view cell) {
     return isMissing(cell) ? ""
@@ -184,7 +184,7 @@ class TableReader {
   std::string takeRow(const Record& record, std::uint32_t line) {
     // R's write.table() numbers the rows in a first column that the header does not have.
     const bool isNumbered = record.size() == header_.width + 1 && !record.back().empty() &&
-                            history::parseCount(record[0]);
+                            check::parseCount(record[0]);
     const std::size_t first = isNumbered ? 1 : 0;
     if (widthOf(record) > first + header_.width ||
         record.size() <= first + std::ranges::max(header_.places)) {
@@ -192,7 +192,7 @@ class TableReader {
     }
     const auto field = [&](std::size_t column) {
       const std::string_view all = record[first + header_.places[column]];
-      return column == 0 && !header_.padded ? all : history::trimmed(all);
+      return column == 0 && !header_.padded ? all : check::trimmed(all);
     };
     const Cells cells{field(0), field(1), field(2), field(3), field(4), field(5)};
     Sample sample;
@@ -203,7 +203,7 @@ class TableReader {
     Curve& curve = curveOf(cells);
     if (curve.unit != wordIn(cells.unit)) {
       return fmt::format("the measure {} is in {}: expected the unit of its samples above, {}",
-                         history::quoted(curve.name), cells.unit, curve.unit);
+                         check::quoted(curve.name), cells.unit, curve.unit);
     }
     curve.samples.push_back(sample);
     return marks_.mixed();

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "history/text.h"
+#include "check/text.h"
 
 namespace raft::measure {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "history/text.h"
+#include "check/text.h"
 
 namespace raft::measure {
 namespace {
@@ -33,7 +33,7 @@ text { fill: #ddd } .page { fill: #16181d } .grid { stroke: #34373f } .frame { s
 
 std::string inXml(std::string_view text) {
   std::string out;
-  for (const char c : history::printable(text)) {
+  for (const char c : check::printable(text)) {
     out += c == '&' ? "&amp;" : c == '<' ? "&lt;" : c == '>' ? "&gt;" : std::string(1, c);
   }
   return out;

@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "history/text.h"
+#include "check/text.h"
 #include "trace/json.h"
 #include "trace/sentence.h"
 
@@ -34,7 +34,7 @@ std::string plain(std::string_view words) {
   std::string out;
   for (std::string_view rest = all; !rest.empty();) {
     const std::string_view before(all.data(), rest.data());
-    const auto [sign, code] = history::takeCharacter(rest);
+    const auto [sign, code] = check::takeCharacter(rest);
     if (!isMermaidSign(before, sign, rest)) {
       out += sign;
     } else {
@@ -92,7 +92,7 @@ std::string host(const trace::Names& names, ServerId server) {
 
 std::size_t mermaidLength(std::string_view diagram) {
   std::size_t length = 0;
-  while (!diagram.empty()) length += history::takeCharacter(diagram).bytes.size() == 4 ? 2 : 1;
+  while (!diagram.empty()) length += check::takeCharacter(diagram).bytes.size() == 4 ? 2 : 1;
   return length;
 }
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "check/violation.h"
 #include "explain/why.h"
 #include "kv/request.h"
+#include "properties/violation.h"
 #include "scenario/language/task.h"
 #include "scenario/store/store.h"
 #include "trace/json.h"
@@ -63,9 +63,10 @@ std::string shown(const Command& bytes) { return trace::commandText(bytes, 200);
 
 Json properties() {
   Json all = Json::array();
-  for (std::uint8_t i = 0; i < static_cast<std::uint8_t>(check::Property::Own); ++i) {
-    const auto property = static_cast<check::Property>(i);
-    all.push_back({{"name", check::nameOf(property)}, {"meaning", check::meaningOf(property)}});
+  for (std::uint8_t i = 0; i < static_cast<std::uint8_t>(properties::Property::Own); ++i) {
+    const auto property = static_cast<properties::Property>(i);
+    all.push_back(
+        {{"name", properties::nameOf(property)}, {"meaning", properties::meaningOf(property)}});
   }
   return all;
 }
@@ -346,8 +347,8 @@ std::string Recording::part(std::string_view path, std::string_view text) {
   data.scenario = text;
   data.properties = properties();
   data.failures = all(result.failures);
-  for (const check::Violation& each : run_.violations()) {
-    if (each.earlier) data.earlier[check::nameOf(each)] = each.earlier->count();
+  for (const properties::Violation& each : run_.violations()) {
+    if (each.earlier) data.earlier[properties::nameOf(each)] = each.earlier->count();
   }
   if (scenario.task) data.task = taskOf(*scenario.task, result);
   return runJson(std::move(data));

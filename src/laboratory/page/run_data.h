@@ -1,6 +1,6 @@
 // The data of one run in a page. ui/run.ts reads it, and describes each field.
 //
-// Recording fills it for a simulated run, and grade/ for the run of a foreign program.
+// Recording fills it for a simulated run, and autograder/ for the run of a foreign program.
 #pragma once
 #include <cstddef>
 #include <cstdint>

@@ -12,11 +12,11 @@
 #include <utility>
 #include <vector>
 
-#include "history/cores.h"
+#include "check/cores.h"
 
 namespace raft::scenario {
 
-using history::cores;
+using check::cores;
 
 // Calls `work` for each number from `first` to `last`, on several threads. Calls `take` with each
 // number and its result: one at a time and in order. Once `stop` returns true, no more work begins.

@@ -9,7 +9,7 @@
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/parser.h>
 
-#include "history/text.h"
+#include "check/text.h"
 
 namespace raft::scenario {
 namespace {

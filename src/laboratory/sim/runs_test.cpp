@@ -172,7 +172,8 @@ TEST(Run, ChaosOf200SeedsBreaksNothingAndPasses) {
     }
     for (const auto& [index, entry] : properties.applied) {
       ASSERT_LE(Index{index}, leader.log.lastIndex());
-      if (Index{index} <= leader.log.baseIndex()) continue;  // its snapshot is checked by check/
+      if (Index{index} <= leader.log.baseIndex())
+        continue;  // its snapshot is checked by properties/
       EXPECT_EQ(leader.log[index], entry) << "what was applied was lost at " << index;
     }
     answers += properties.answers;

@@ -271,7 +271,7 @@ void checkLeases(Reading& in) {
   const std::vector<sim::HostSettings>& all = in.scenario.world.hosts;
   if (std::ranges::none_of(all, ofRaft(&SettingsExtensions::leases))) return;
   // This is the subject of the scenario.
-  if (std::ranges::count(in.scenario.violates, check::Property::FreshReads) != 0) return;
+  if (std::ranges::count(in.scenario.violates, properties::Property::FreshReads) != 0) return;
   const char* const risk = "a read may miss what a newer leader has written (thesis §6.4.1)";
   const auto aloof = std::ranges::find(all, false, ofRaft(&SettingsExtensions::leaderStickiness));
   if (aloof != all.end()) {

@@ -178,22 +178,22 @@ Field<Scenario> start() {
 }
 
 // A property that the run must violate, because a server breaks the rules.
-Form<check::Property> property() {
-  const auto parse = [](std::string_view text) -> Parsed<check::Property> {
-    using enum check::Property;
+Form<properties::Property> property() {
+  const auto parse = [](std::string_view text) -> Parsed<properties::Property> {
+    using enum properties::Property;
     std::vector<std::string> words;
-    for (const check::Property each :
+    for (const properties::Property each :
          {ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety,
           Durability, OverlappingMajorities, SameState, ExactlyOnce, FreshReads, Linearizability,
           Conformance}) {
-      words.emplace_back(check::nameOf(each));
+      words.emplace_back(properties::nameOf(each));
       if (words.back() == text) return {each};
     }
     return Wrong("there is no property '{}'{}", text,
                  suggestion(text, words, "one of: " + orList(words)));
   };
   return textual("a property, such as LeaderCompleteness", parse,
-                 [](check::Property is) { return std::string(check::nameOf(is)); });
+                 [](properties::Property is) { return std::string(properties::nameOf(is)); });
 }
 
 // Conditions that must hold at all times, or at the end. `kind` is Expect or Watch.

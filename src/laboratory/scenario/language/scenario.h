@@ -10,7 +10,7 @@
 #include <variant>
 #include <vector>
 
-#include "check/violation.h"
+#include "properties/violation.h"
 #include "scenario/language/condition.h"
 #include "scenario/language/value.h"
 #include "scenario/language/words.h"
@@ -232,14 +232,14 @@ struct Scenario {
   const sim::Rules* rules = nullptr;   // not in the file: your own rules, instead of the store
   std::vector<ArrowPatch> links = {};  // that differ from world.link, from the start
   std::vector<Step> steps = {};
-  std::vector<Action> atEnd = {};              // the file's own `expect`
-  std::vector<Action> always = {};             // its `always` and `never`
-  std::vector<check::Property> violates = {};  // the properties that this run must violate
+  std::vector<Action> atEnd = {};                   // the file's own `expect`
+  std::vector<Action> always = {};                  // its `always` and `never`
+  std::vector<properties::Property> violates = {};  // the properties that this run must violate
   Written violatesAt = {};
   std::optional<Time> until = {};  // absent: untilAfterLastStep after the last step
   std::vector<Measure> measures = {};
   Warnings warnings = {};
-  check::Judges judges = {};  // of a hunt, not in the file
+  properties::Judges judges = {};  // of a hunt, not in the file
   std::optional<Task> task = {};
 };
 

@@ -10,12 +10,12 @@
 #include <tuple>
 #include <vector>
 
-#include "history/mistake.h"
+#include "check/mistake.h"
 
 namespace raft::scenario {
 
-using history::Mistake;
-using history::Position;
+using check::Mistake;
+using check::Position;
 
 struct Key {
   std::string text;

@@ -6,18 +6,18 @@
 #include <string>
 #include <string_view>
 
-#include "history/text.h"
+#include "check/text.h"
 #include "raft/types.h"
 #include "trace/notation.h"
 
 namespace raft::scenario {
 
-using history::andList;
-using history::nearest;
-using history::orList;
-using history::parseCount;
-using history::suggestion;
-using history::trimmed;
+using check::andList;
+using check::nearest;
+using check::orList;
+using check::parseCount;
+using check::suggestion;
+using check::trimmed;
 
 // An object, because for a function and a std::string the compiler would prefer std::quoted.
 inline constexpr auto quoted = [](std::string_view words) { return text::quoted(words); };

@@ -16,12 +16,12 @@ inline thread_local bool assertionsThrow = false;
 
 // Calls `work`, which continues the run. If an assertion fails there or a state machine throws,
 // ends the work and returns a violation. Other exceptions pass.
-inline std::optional<check::Violation> brokenBy(const Run& run, auto work) {
+inline std::optional<properties::Violation> brokenBy(const Run& run, auto work) {
   setAssertionHandler([](const BrokenAssertion& broken) {
     if (assertionsThrow) throw broken;
   });
   assertionsThrow = true;
-  std::optional<check::Violation> out;
+  std::optional<properties::Violation> out;
   const auto isOfMachine = [&](std::string_view text) {
     assertionsThrow = false;
     out = machineExceptionIn(run.world(), text);
@@ -33,7 +33,7 @@ inline std::optional<check::Violation> brokenBy(const Run& run, auto work) {
     std::string place = broken.file;
     place.erase(0, place.rfind('/') + 1);
     place += ":" + std::to_string(broken.line);
-    out = {.property = check::Property::Own,
+    out = {.property = properties::Property::Own,
            .time = run.world().now(),
            .sentence = std::string("an assertion has failed: ") + broken.meaning + " (" +
                        broken.condition + ")",

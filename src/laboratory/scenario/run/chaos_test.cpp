@@ -1,7 +1,7 @@
 // Runs in which everything goes wrong that can, with every checker on.
 #include <gtest/gtest.h>
 
-#include "check/checkers.h"
+#include "properties/checkers.h"
 #include "raft/effort_test_support.h"
 #include "raft/quorum.h"
 #include "scenario/store/store.h"
@@ -10,8 +10,8 @@
 namespace raft::scenario::chaos_test {
 namespace {
 
-check::ProgressSettings settingsOf(const sim::WorldSettings& world) {
-  check::ProgressSettings settings{.link = world.link};
+properties::ProgressSettings settingsOf(const sim::WorldSettings& world) {
+  properties::ProgressSettings settings{.link = world.link};
   for (const sim::HostSettings& each : world.hosts) {
     settings.diskLatencyMax = std::max(settings.diskLatencyMax, each.disk.latencyMax);
   }
@@ -29,14 +29,14 @@ TEST(Chaos, NoSeedGivesACommandOfASessionASecondEffect) {
     settings.clients = {client, client, client};
     settings.machine = Store({.sessions = seed % 3 == 0 ? 2u : 1000u});
     sim::World world(settings);
-    check::Checkers checkers(settingsOf(settings));
+    properties::Checkers checkers(settingsOf(settings));
     checkers.conformance.emplace(world.size());
     sim::makeChaos(world, seed, checkers);
     sim::mend(world, checkers);
     checkers.finish(world.now());
-    if (const check::Violation* found = checkers.violation()) {
-      ADD_FAILURE() << "seed " << seed << ": " << check::nameOf(found->property) << " at "
-                    << trace::text(found->time) << ": " << check::tell(*found);
+    if (const properties::Violation* found = checkers.violation()) {
+      ADD_FAILURE() << "seed " << seed << ": " << properties::nameOf(found->property) << " at "
+                    << trace::text(found->time) << ": " << properties::tell(*found);
     }
     sessions += storeOf(world, 1)->sessions().all().size();
   }
@@ -49,7 +49,7 @@ TEST(Chaos, NoSeedBreaksAnyProperty) {
   for (std::uint64_t seed = 1; seed <= scaled(300); ++seed) {
     const sim::WorldSettings settings = sim::chaoticSettings(seed);
     sim::World world(settings);
-    check::Checkers checkers(settingsOf(settings));
+    properties::Checkers checkers(settingsOf(settings));
     checkers.conformance.emplace(world.size());
     sim::makeChaos(world, seed, checkers);
     sim::mend(world, checkers);
@@ -59,9 +59,9 @@ TEST(Chaos, NoSeedBreaksAnyProperty) {
     owed += bound.has_value();
     world.runUntil(world.now() + bound.value_or(Duration(0)) * 2, checkers);
     checkers.finish(world.now());
-    if (const check::Violation* found = checkers.violation()) {
-      ADD_FAILURE() << "seed " << seed << ": " << check::nameOf(found->property) << " at "
-                    << trace::text(found->time) << ": " << check::tell(*found);
+    if (const properties::Violation* found = checkers.violation()) {
+      ADD_FAILURE() << "seed " << seed << ": " << properties::nameOf(found->property) << " at "
+                    << trace::text(found->time) << ": " << properties::tell(*found);
     }
     std::uint64_t most = 0;
     for (std::uint32_t id = 1; id <= world.size(); ++id) {
@@ -79,12 +79,12 @@ TEST(Chaos, NeedsEachGeneralisationOfTheSpecification) {
   for (bool Allowed::* each :
        {&Allowed::anyEntries, &Allowed::risingIndexes, &Allowed::lateCommits, &Allowed::lateWrites,
         &Allowed::snapshots, &Allowed::refusedVotes, &Allowed::stepDown, &Allowed::newVoters}) {
-    Allowed allowed = check::everyGeneralisation;
+    Allowed allowed = properties::everyGeneralisation;
     allowed.*each = false;
     bool refused = false;
     for (std::uint64_t seed = 1; !refused && seed <= 30; ++seed) {
       sim::World world(sim::chaoticSettings(seed));
-      check::Conformance conformance(world.size(), allowed);
+      properties::Conformance conformance(world.size(), allowed);
       sim::makeChaos(world, seed, conformance);
       refused = conformance.violation();
     }

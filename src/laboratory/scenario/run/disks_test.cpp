@@ -34,8 +34,8 @@ std::string failuresOf(const std::string& text) {
     out += failure.expected + " | " + failure.instead + "\n";
     for (const std::string& each : failure.why) out += each + "\n";
   }
-  for (const check::Violation& violation : run.result().violations) {
-    out += std::string(check::nameOf(violation.property)) + "\n";
+  for (const properties::Violation& violation : run.result().violations) {
+    out += std::string(properties::nameOf(violation.property)) + "\n";
   }
   return out;
 }

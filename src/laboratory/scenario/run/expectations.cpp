@@ -109,10 +109,10 @@ void Run::lookAround() {
   if (!watches_.empty()) lookAtWatches();
   if (followsTask()) lookAtTask();
   if (options_.rules && !further_ && checkers_.judges.properties) {
-    if (std::optional<check::Violation> mistake = machineMistakeIn(world_)) {
+    if (std::optional<properties::Violation> mistake = machineMistakeIn(world_)) {
       further_ = std::move(mistake);
     } else if (std::optional<sim::Broken> broken = options_.rules->broken(world_)) {
-      further_ = {.property = check::Property::Own,
+      further_ = {.property = properties::Property::Own,
                   .time = world_.now(),
                   .servers = std::move(broken->servers),
                   .sentence = std::move(broken->sentence),
@@ -151,18 +151,18 @@ void Run::endWatches(Time now) {
   });
 }
 
-std::vector<check::Violation> Run::violations() const {
-  std::vector<check::Violation> all = checkers_.violations();
+std::vector<properties::Violation> Run::violations() const {
+  std::vector<properties::Violation> all = checkers_.violations();
   const sim::Contexts& contexts = world_.machine(1).contexts();
-  for (check::Violation& each : all) {
-    if (each.property != check::Property::SameState || contexts.known().value == 1) continue;
+  for (properties::Violation& each : all) {
+    if (each.property != properties::Property::SameState || contexts.known().value == 1) continue;
     each.sentence += "; the run has " + contexts.versionsText();
   }
   if (!further_) return all;
   // The clients' history is judged at the end.
-  const auto place =
-      options_.rules ? std::ranges::lower_bound(all, further_->time, {}, &check::Violation::time)
-                     : all.end();
+  const auto place = options_.rules ? std::ranges::lower_bound(all, further_->time, {},
+                                                               &properties::Violation::time)
+                                    : all.end();
   all.insert(place, *further_);
   return all;
 }
@@ -170,12 +170,12 @@ std::vector<check::Violation> Run::violations() const {
 void Run::noteViolations() {
   if (!checkers_.isViolated() && !further_) return;
   // Remembers properties, because a violation may be found after a later one.
-  for (const check::Violation& one : violations()) {
+  for (const properties::Violation& one : violations()) {
     if (std::ranges::count(violationsTold_, one.property) != 0) continue;
     violationsTold_.push_back(one.property);
     if (!narrator_ && !witness_) continue;
-    const trace::PropertyViolated violated{check::nameOf(one)};
-    const std::string reason = check::tell(one, names_);
+    const trace::PropertyViolated violated{properties::nameOf(one)};
+    const std::string reason = properties::tell(one, names_);
     if (witness_) witness_->tell(one.time, violated, reason);
     if (narrator_) narrator_->tell(one.time, violated, reason);
   }
@@ -183,11 +183,11 @@ void Run::noteViolations() {
 
 // In a run that breaks the rules, the checkers must find the violation.
 void Run::expectViolations() {
-  const std::vector<check::Violation> found = violations();
-  for (const check::Property each : scenario_->violates) {
+  const std::vector<properties::Violation> found = violations();
+  for (const properties::Property each : scenario_->violates) {
     ++result_.expectations;
-    const bool broken = std::ranges::count(found, each, &check::Violation::property) != 0;
-    const std::string expected = std::string(check::nameOf(each)) + " is violated";
+    const bool broken = std::ranges::count(found, each, &properties::Violation::property) != 0;
+    const std::string expected = std::string(properties::nameOf(each)) + " is violated";
     if (broken) tell(trace::Expected{expected, true});
     if (!broken) fail(scenario_->violatesAt, expected, "it holds");
   }

@@ -48,9 +48,9 @@ TEST(Histories, OfAStaleReadHaveNone) {
   seen.request(1, 1, "put x 1", "ok");
   seen.request(1, 2, "put x 2", "ok");
   seen.request(2, 1, "get x", "1");
-  const std::optional<check::Violation> found = seen.histories.judge();
+  const std::optional<properties::Violation> found = seen.histories.judge();
   ASSERT_TRUE(found);
-  EXPECT_EQ(found->property, check::Property::Linearizability);
+  EXPECT_EQ(found->property, properties::Property::Linearizability);
   EXPECT_EQ(found->time, ms(6));
   EXPECT_NE(found->sentence.find("client 2's"), std::string::npos) << found->sentence;
 }

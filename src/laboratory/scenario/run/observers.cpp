@@ -123,15 +123,15 @@ void Histories::read(Time now, const trace::ReadDeed& fact) {
            answer->value.value_or(Command())});
 }
 
-std::optional<check::Violation> Histories::judge() const {
+std::optional<properties::Violation> Histories::judge() const {
   if (responses_.empty()) return std::nullopt;
   std::uint64_t asked = 0;
   const linear::Judgement judged =
       linear::judge(history_, {.stop = [&asked] { return ++asked > patience; }});
   if (judged.verdict != linear::Verdict::NotLinearizable) return std::nullopt;
-  return check::Violation{.property = check::Property::Linearizability,
-                          .time = judged.culprit ? responses_.at(*judged.culprit) : Time(0),
-                          .sentence = judged.why};
+  return properties::Violation{.property = properties::Property::Linearizability,
+                               .time = judged.culprit ? responses_.at(*judged.culprit) : Time(0),
+                               .sentence = judged.why};
 }
 
 Tally::Tally(const std::vector<Measure>& measures)

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "check/violation.h"
 #include "kv/request.h"
 #include "linear/client_history.h"
+#include "properties/violation.h"
 #include "scenario/language/scenario.h"
 #include "trace/observer.h"
 
@@ -34,7 +34,7 @@ class Histories final : public trace::Observer {
   void read(Time, const trace::ReadDeed&) override;
 
   // Returns nothing if the history is linearizable, or if the search takes too long.
-  std::optional<check::Violation> judge() const;
+  std::optional<properties::Violation> judge() const;
 
  private:
   // A client's current request.

@@ -26,8 +26,8 @@ sim::WorldSettings settingsOf(const Scenario& scenario, std::uint64_t seed,
   return settings;
 }
 
-check::ProgressSettings progressSettings(const sim::WorldSettings& world) {
-  check::ProgressSettings out{.link = world.link};
+properties::ProgressSettings progressSettings(const sim::WorldSettings& world) {
+  properties::ProgressSettings out{.link = world.link};
   for (const sim::HostSettings& each : world.hosts) {
     out.diskLatencyMax = std::max(out.diskLatencyMax, each.disk.latencyMax);
     out.disksQueue |= each.disk.queues;
@@ -138,7 +138,7 @@ explain::View Run::view() const { return viewOf(scene(baseline_)); }
 Result Run::result() const {
   Result out = result_;
   out.violations = violations();
-  std::erase_if(out.violations, [&](const check::Violation& each) {
+  std::erase_if(out.violations, [&](const properties::Violation& each) {
     return std::ranges::count(scenario_->violates, each.property) != 0;
   });
   out.stepsLeft = scenario_->steps.size() - next_;

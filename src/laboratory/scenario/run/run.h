@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "check/checkers.h"
+#include "properties/checkers.h"
 #include "scenario/answers/evaluate.h"
 #include "scenario/answers/witness.h"
 #include "scenario/language/scenario.h"
@@ -26,7 +26,7 @@ struct RunOptions {
   std::optional<Time> until = {};          // the end, instead of the scenario's own
   bool skipsImpossible = false;       // skip impossible actions instead of failing: see skipped()
   const sim::Rules* rules = nullptr;  // your own, instead of the key-value store
-  check::Judges judges = {.specification = true};
+  properties::Judges judges = {.specification = true};
   const Condition* followed = nullptr;  // a condition for a later call of why()
   RunLimits limits = {};
   bool endsWithMeasures = false;  // the caller stops as soon as isMeasuring() is false
@@ -57,9 +57,9 @@ struct Failure {
 
 struct Result {
   std::vector<Failure> failures = {};
-  std::vector<check::Violation> violations = {};  // without those that the scenario requires
-  std::uint64_t expectations = 0;                 // the number of those checked
-  std::uint64_t stepsLeft = 0;                    // that the run did not reach
+  std::vector<properties::Violation> violations = {};  // without those that the scenario requires
+  std::uint64_t expectations = 0;                      // the number of those checked
+  std::uint64_t stepsLeft = 0;                         // that the run did not reach
   std::uint64_t events = 0;
   std::uint64_t seed = 0;
   Time end = Time(0);
@@ -116,7 +116,7 @@ class Run : private trace::Observers<Run> {
   // The result so far.
   Result result() const;
   // The violations so far, required ones included.
-  std::vector<check::Violation> violations() const;
+  std::vector<properties::Violation> violations() const;
   // Whether there are any.
   bool isViolated() const { return !violationsTold_.empty(); }
   // The results of the scenario's measures so far.
@@ -249,10 +249,10 @@ class Run : private trace::Observers<Run> {
   std::uint64_t seed_;
   trace::Names names_;
   sim::World world_;
-  check::Checkers checkers_;
+  properties::Checkers checkers_;
   Histories histories_ = {};
   // Of your own property or, at the end, of the clients' history.
-  std::optional<check::Violation> further_ = {};
+  std::optional<properties::Violation> further_ = {};
   Happenings happenings_;
   explain::Journal journal_ = {};
   std::optional<Witness> witness_ = {};  // if a step or RunOptions::followed asks about an event
@@ -275,7 +275,7 @@ class Run : private trace::Observers<Run> {
   Time lastRepeated_ = Time(-1);
   std::vector<Watching> watches_ = {};
   Time lastWatchEnds_ = Time(0);
-  std::vector<check::Property> violationsTold_ = {};
+  std::vector<properties::Property> violationsTold_ = {};
   std::vector<std::size_t> skipped_ = {};
   std::vector<Measured> measured_ = {};
   std::optional<Time> measuresEnded_ = {};  // see endMeasures()

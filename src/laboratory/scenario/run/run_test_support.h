@@ -25,8 +25,8 @@ inline Result play(const std::string& text, const RunOptions& options = {}) {
   const Scenario scenario = read(text);
   scenario::Run run(scenario, options);
   run.finish();
-  for (const check::Violation& violation : run.result().violations) {
-    ADD_FAILURE() << check::nameOf(violation.property) << "\n" << text;
+  for (const properties::Violation& violation : run.result().violations) {
+    ADD_FAILURE() << properties::nameOf(violation.property) << "\n" << text;
   }
   return run.result();
 }

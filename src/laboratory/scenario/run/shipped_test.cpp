@@ -64,9 +64,9 @@ void expectHolds(const std::string& name, const Scenario& scenario, std::uint64_
                   << failure.time.count() << " us, expected: " << failure.expected << "\n"
                   << failure.instead;
   }
-  for (const check::Violation& violation : run.result().violations) {
-    ADD_FAILURE() << name << ", seed " << seed << ": " << check::nameOf(violation.property) << ": "
-                  << check::tell(violation, run.names());
+  for (const properties::Violation& violation : run.result().violations) {
+    ADD_FAILURE() << name << ", seed " << seed << ": " << properties::nameOf(violation.property)
+                  << ": " << properties::tell(violation, run.names());
   }
   EXPECT_EQ(run.result().stepsLeft, 0u) << name;
 }
@@ -101,9 +101,9 @@ TEST(Shipped, ARunByWholeStepsHasTheSameFacts) {
   }
 }
 
-// Each shows a mistake of mutants/; without the mistake it holds.
+// Each shows a mistake of tests/mutants/; without the mistake it holds.
 TEST(Shipped, StoriesOfMutantsHoldWithoutTheirMistake) {
-  const auto stories = scenariosIn(RAFTLAB_SOURCE_DIR "/mutants/stories");
+  const auto stories = scenariosIn(RAFTLAB_SOURCE_DIR "/tests/mutants/stories");
   EXPECT_GE(stories.size(), 10u);
   for (const std::filesystem::path& path : stories) {
     EXPECT_TRUE(
@@ -129,7 +129,7 @@ TEST(Shipped, EveryExampleOfTheReferenceIsReadAndEveryWholeOneHolds) {
 
 TEST(Shipped, AllIsTheSameScenarioWhenItIsPrintedAndReadAgain) {
   std::vector<std::string> texts;
-  for (const char* folder : {RAFTLAB_SCENARIOS_DIR, RAFTLAB_SOURCE_DIR "/mutants/stories"}) {
+  for (const char* folder : {RAFTLAB_SCENARIOS_DIR, RAFTLAB_SOURCE_DIR "/tests/mutants/stories"}) {
     for (const std::filesystem::path& path : scenariosIn(folder)) texts.push_back(contentsOf(path));
   }
   for (const Example& each : examplesOfTheReference()) texts.push_back(each.yaml);

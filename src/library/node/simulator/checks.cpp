@@ -189,8 +189,8 @@ void Checks::finish() {
   timeline_.fail("the history is not shown to be linearizable: " + judged.why);
 }
 
-void Checks::failIfViolated(const check::Checker& checker) {
-  const check::Violation* violation = checker.violation();
+void Checks::failIfViolated(const properties::Checker& checker) {
+  const properties::Violation* violation = checker.violation();
   if (violation) timeline_.fail(nameOf(*violation) + ": " + tell(*violation));
 }
 

@@ -8,14 +8,14 @@
 #include <string>
 #include <vector>
 
-#include "check/properties.h"
-#include "check/safety.h"
 #include "linear/client_history.h"
 #include "node/result.h"
 #include "node/simulator/lease_checks.h"
 #include "node/simulator/store.h"
 #include "node/simulator/time_checks.h"
 #include "node/simulator/timeline.h"
+#include "properties/properties.h"
+#include "properties/safety.h"
 #include "raft/invariants.h"
 
 namespace raft::node::simulator {
@@ -64,12 +64,12 @@ class Checks {
   void countRepetitions(const Propose& propose);
   void checkRaises(const Propose& propose, const Server& leader);
   void record(std::uint64_t call, const std::string& reply);
-  void failIfViolated(const check::Checker& checker);
+  void failIfViolated(const properties::Checker& checker);
   void fail(std::uint64_t call, const std::string& what);
 
   Timeline& timeline_;
-  check::Safety safety_ = {};
-  check::Membership membership_ = {};
+  properties::Safety safety_ = {};
+  properties::Membership membership_ = {};
   std::map<ServerId, Vitals> vitals_ = {};
   std::map<ServerId, MachineVersion> everAllowed_ = {};
   MachineVersion highestRaise_ = 1;

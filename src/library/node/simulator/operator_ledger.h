@@ -84,8 +84,8 @@ class OperatorLedger {
     std::map<ServerId, Seat> seats = {};
     std::set<std::uint64_t> taken = {};  // hashes of entries
     bool isForked = false;
-    check::Safety safety = {};
-    check::Membership membership = {};
+    properties::Safety safety = {};
+    properties::Membership membership = {};
   };
 
   void noteFork(Account& account, const Volume& volume, ServerId id);

@@ -1,5 +1,5 @@
 // What a StoreService sees of the world besides its member: a clock, an event loop, a thread, ports
-// and a log. AsioHost implements it for real, and torment/simulator/ from a seed.
+// and a log. AsioHost implements it for real, and simulator/ from a seed.
 #pragma once
 #include <cstdint>
 #include <functional>

@@ -1,0 +1,332 @@
+#include "check/judgement.h"
+
+#include <algorithm>
+#include <atomic>
+#include <map>
+#include <mutex>
+#include <new>
+#include <system_error>
+#include <thread>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "check/cores.h"
+#include "check/text.h"
+
+namespace raft::check {
+namespace {
+
+using linear::Operation;
+using linear::OperationId;
+using linear::Verdict;
+using std::chrono::steady_clock;
+
+// Checks all parts on all cores. Each thread has its share of `memory`.
+void search(const JudgeOptions& options, std::uint64_t memory, Judgement& out) {
+  const auto begin = steady_clock::now();
+  const std::uint64_t parts = out.parts.size();
+  const std::uint64_t workers = std::clamp<std::uint64_t>(parts, 1, cores());
+  std::atomic<std::uint64_t> next = 0;
+  std::atomic<bool> decided = false;
+  std::atomic<bool> outOfMemory = false;
+  std::mutex telling;
+  std::int64_t told = 0;  // seconds
+  const auto tell = [&](steady_clock::duration spent) {
+    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(spent).count();
+    const std::unique_lock lock(telling, std::try_to_lock);
+    if (!lock || seconds <= told) return;
+    told = seconds;
+    options.onWait(fmt::format("{} of {} keys begun, {} s", std::min<std::uint64_t>(next, parts),
+                               parts, seconds));
+  };
+  const auto stop = [&] {
+    const auto spent = steady_clock::now() - begin;
+    if (options.onWait) tell(spent);
+    return options.interrupted() || decided || (options.timeout && spent >= *options.timeout);
+  };
+  const auto work = [&] {
+    for (std::uint64_t i = next++; i < parts && !decided; i = next++) {
+      try {
+        const auto model = linear::modelOf(out.history.traits, out.parts[i], out.history.values);
+        out.found[i] = linear::linearize(linear::intervalsOf(out.parts[i]), *model,
+                                         {.bytes = memory / workers, .stop = stop});
+      } catch (const std::bad_alloc&) {
+        outOfMemory = true;
+      }
+      if (options.firstAlone && out.found[i].verdict == Verdict::NotLinearizable) decided = true;
+    }
+  };
+  std::vector<std::jthread> threads;
+  for (std::uint64_t i = 1; i < workers; ++i) {
+    try {
+      threads.emplace_back(work);
+    } catch (const std::system_error&) {
+      break;  // the system has no room for another thread, so the others do its work
+    }
+  }
+  work();
+  threads.clear();
+  out.outOfMemory = outOfMemory;
+}
+
+constexpr const char* verdictTexts[] = {"linearizable", "not linearizable", "unknown"};
+
+// JSON is written as text: a tree of a long history takes much memory, and even more to free it.
+std::string operationJson(const History& history, const Operation& operation) {
+  const Told& told = history.toldOf(operation);
+  return fmt::format(
+      R"({{"process":{},"operation":{},"call":{}{}}})",
+      inQuotes(history.processes[operation.process]), inQuotes(history.labelOf(operation, 1000)),
+      told.callLine,
+      told.responseLine == 0 ? "" : fmt::format(R"(,"response":{})", told.responseLine));
+}
+
+void appendKeyJson(std::string& out, const Judgement& judgement, std::uint32_t i) {
+  const History& history = judgement.history;
+  const linear::Part& part = judgement.parts[i];
+  const linear::Linearization& found = judgement.found[i];
+  out += '{';
+  if (history.keyed) out += R"("key":)" + inQuotes(history.values.tell(part[0].key, 1000)) + ",";
+  out += R"("verdict":)" + inQuotes(verdictTexts[static_cast<int>(found.verdict)]);
+  const bool explained = judgement.culprit && judgement.culprit->part == i;
+  const linear::Explanation* const why = explained ? &judgement.culprit->why : nullptr;
+  if (why) out += R"(,"culprit":)" + operationJson(history, part[why->culprit]);
+  out += R"(,"order":[)";
+  for (const OperationId id : why ? why->order : found.order) {
+    if (out.back() != '[') out += ',';
+    out += operationJson(history, part[id]);
+  }
+  out += "]}";
+}
+
+// The text for people.
+class Teller {
+ public:
+  Teller(const Judgement& judgement, const std::string& name, const TellingOptions& options)
+      : judgement_(judgement), path_(printable(name)), options_(options) {}
+
+  std::string text() const {
+    if (options_.verdictAlone) return verdict();
+    if (!culprit_) return verdict() + picture({});
+    const linear::Part& part = judgement_.parts[culprit_->part];
+    const auto name = [&](OperationId i) { return nameOf(part[i]); };
+    const linear::Reason why = linear::reasonOf(culprit_->why, *culprit_->model, name);
+    return verdict() + explanation(why) + picture(why.witnesses);
+  }
+
+ private:
+  std::string verdict() const {
+    const std::uint32_t unknown = judgement_.unknown();
+    std::string out;
+    if (!judgement_.violated.empty()) {
+      out = style_.bad(shown("✗ ") + path_ + ": not linearizable");
+    } else if (unknown != 0) {
+      out = style_.bold("? " + path_ + ": unknown: " + whyUnknown());
+    } else {
+      out = style_.good(shown("✓ ") + path_ + ": linearizable");
+    }
+    const std::string subject = this->subject();
+    const bool fits = columns(path_ + subject) + 24 <= options_.page.width;
+    out += options_.verdictAlone || fits ? " (" + subject + ")\n" : "\n  " + subject + "\n";
+    for (const std::string& warning : history_.warnings) out += paragraph(warning);
+    if (options_.verdictAlone) return out;
+    if (unknown != 0) out += paragraph(howFar(unknown));
+    for (const std::string& note : history_.notes) out += paragraph(note);
+    return out;
+  }
+
+  std::string howFar(std::uint32_t unknown) const {
+    std::uint64_t configurations = 0;
+    std::uint32_t placed = 0;
+    for (const linear::Linearization& found : judgement_.found) {
+      configurations += found.configurations;
+      if (found.verdict == Verdict::Unknown) placed = std::max(placed, found.responsesPlaced);
+    }
+    const std::uint64_t parts = judgement_.parts.size();
+    return fmt::format(
+        "{}{} configurations were looked at; the earliest {} fit in an order.{}",
+        parts > 1 ? fmt::format("Of the {} keys, {} could not be judged. ", parts, unknown) : "",
+        configurations, counted(placed, "response"),
+        judgement_.interrupted
+            ? ""
+            : " Allow more, or record fewer clients at once: that is easier to judge.");
+  }
+
+  std::string subject() const {
+    const std::size_t processes = history_.processes.size();
+    return fmt::format("{}: {} of {} process{}{}", history_.model->text,
+                       counted(history_.operations.size(), "operation"), processes,
+                       processes == 1 ? "" : "es",
+                       history_.keyed ? " on " + counted(judgement_.parts.size(), "key") : "");
+  }
+
+  std::string whyUnknown() const {
+    if (judgement_.interrupted) return "interrupted";
+    if (judgement_.outOfMemory) return "the system has no more memory";
+    return std::ranges::count(judgement_.found, linear::GaveUp::OutOfMemory,
+                              &linear::Linearization::gaveUp) != 0
+               ? "the memory that --memory allows was used up"
+               : "the time that --timeout allows ran out";
+  }
+
+  std::string explanation(const linear::Reason& reason) const {
+    const Operation& culprit = judgement_.parts[culprit_->part][culprit_->why.culprit];
+    std::string text = fmt::format(
+        "{} has room for {}. Without it, the operations that responded before it can be ordered.",
+        history_.keyed ? fmt::format("Key {}: no order", history_.values.tell(culprit.key))
+                       : "No order",
+        nameOf(culprit));
+    if (!reason.sentence.empty()) text += " " + reason.sentence;
+    const std::vector<linear::StateId>& possible = culprit_->why.possible;
+    const bool mayBeFirst =
+        std::ranges::find(possible, culprit_->model->initial()) != possible.end();
+    if (reason.unwritten != linear::untold && mayBeFirst && !history_.initialGiven) {
+      text += fmt::format(" If {} was there from the beginning, say --initial.",
+                          history_.values.tell(reason.unwritten));
+    }
+    if (!culprit_->why.exact) {
+      text += " It may be an earlier operation's fault: there was no time or memory to tell.";
+    }
+    const std::size_t violated = judgement_.violated.size();
+    if (violated == 1) return paragraph(text);
+    std::vector<std::string> others;
+    for (const std::uint32_t i : judgement_.violated) {
+      if (i == culprit_->part || others.size() == 5) continue;
+      others.push_back(history_.values.tell(judgement_.parts[i][0].key));
+    }
+    const std::size_t left = violated - 1 - others.size();
+    if (left > 0) others.push_back(counted(left, "other"));
+    return paragraph(text) +
+           paragraph(fmt::format("{} not linearizable either: {}.",
+                                 violated == 2 ? "One more key is" : "More keys are",
+                                 andList(others)));
+  }
+
+  std::string picture(const std::vector<OperationId>& witnesses) const {
+    // A short history is shown even if it is linearizable.
+    const bool isShown =
+        culprit_ || (judgement_.parts.size() == 1 && judgement_.parts[0].size() <= 24 &&
+                     judgement_.found[0].verdict == Verdict::Linearizable);
+    if (!isShown) return "";
+    Scene scene{.order = judgement_.found[0].order, .witnesses = witnesses};
+    if (culprit_) {
+      scene.culprit = culprit_->why.culprit;
+      scene.order = culprit_->why.order;
+      std::erase(scene.order, scene.culprit);
+    }
+    std::map<std::string, std::uint32_t> busyUntil;  // the latest response in each lane
+    for (const Operation& operation : judgement_.parts[culprit_ ? culprit_->part : 0]) {
+      const std::string& process = history_.processes[operation.process];
+      const bool number = process.find_first_not_of("0123456789") == process.npos;
+      const std::string name = number ? "process " + process : printable(process);
+      // A process with concurrent calls has several lanes.
+      std::string lane = name;
+      for (int i = 2; busyUntil.contains(lane) && busyUntil[lane] > operation.call; ++i) {
+        lane = fmt::format("{} ({})", name, i);
+      }
+      // After an operation without a response, its process continues in the same lane.
+      busyUntil[lane] = operation.response == linear::never ? 0 : operation.response;
+      const std::string label = printable(shown(history_.labelOf(operation, 20)));
+      scene.bars.push_back({lane, label, operation.call, operation.response});
+    }
+    const Picture drawn = pictureOf(scene, options_.page);
+    if (drawn.lanes.empty()) return "";
+    return "\n" + drawn.lanes + "\n" + legend(drawn);
+  }
+
+  std::string legend(const Picture& drawn) const {
+    const bool plain = options_.page.ascii;
+    std::string out = plain ? "* takes effect" : "● takes effect";
+    if (culprit_) out += plain ? "   X has no place" : "   ✗ has no place";
+    if (drawn.open) out += plain ? "   ... no response" : "   ┄┄ no response";
+    if (drawn.left != 0) {
+      const std::string left = "(" + counted(drawn.left, "operation") + " more not shown)";
+      const bool fits = columns(out + left) + 5 <= options_.page.width;
+      out += (fits ? "   " : "\n  ") + left;
+    }
+    return "  " + style_.faint(out) + "\n";
+  }
+
+  std::string nameOf(const Operation& operation) const {
+    const auto& [function, call, response] = history_.toldOf(operation);
+    const std::string lines = response == 0      ? fmt::format("line {}, no response", call)
+                              : response == call ? fmt::format("line {}", call)
+                                                 : fmt::format("lines {} and {}", call, response);
+    return fmt::format("process {}'s {} ({})", history_.processes[operation.process],
+                       history_.labelOf(operation, 40), lines);
+  }
+
+  std::string shown(std::string text) const { return options_.page.ascii ? inAscii(text) : text; }
+  std::string paragraph(const std::string& text) const {
+    return wrapped(printable(shown(text)), options_.page.width, 2);
+  }
+
+  const Judgement& judgement_;
+  const linear::Culprit* const culprit_ = judgement_.culprit ? &*judgement_.culprit : nullptr;
+  const History& history_ = judgement_.history;
+  const std::string path_;
+  const TellingOptions& options_;
+  const Style& style_ = options_.page.style;
+};
+
+}  // namespace
+
+std::uint32_t Judgement::unknown() const {
+  return static_cast<std::uint32_t>(
+      std::ranges::count(found, Verdict::Unknown, &linear::Linearization::verdict));
+}
+
+Judgement judge(const History& history, const JudgeOptions& options) {
+  Judgement out(history);
+  out.parts = linear::partsOf(history.operations);
+  out.found.resize(out.parts.size());
+  const std::uint64_t memory = options.memory - std::min(options.memory, history.bytes());
+  const auto begin = steady_clock::now();
+  search(options, memory, out);
+  out.interrupted = options.interrupted();
+  for (std::uint32_t i = 0; i < out.parts.size(); ++i) {
+    if (out.found[i].verdict == Verdict::NotLinearizable) out.violated.push_back(i);
+  }
+  if (out.interrupted || options.firstAlone) return out;
+  // An explanation may take some time, even if the search had little.
+  const auto end = steady_clock::now();
+  const auto due = end + std::chrono::seconds(10) + (end - begin);
+  const auto stop = [&] { return options.interrupted() || steady_clock::now() >= due; };
+  try {
+    out.culprit = linear::firstCulprit(history.traits, out.parts, out.found, history.values,
+                                       {.bytes = memory, .stop = stop});
+  } catch (const std::bad_alloc&) {
+    out.outOfMemory = true;  // the verdict holds without its explanation
+  }
+  return out;
+}
+
+std::string textOf(const Judgement& judgement, const std::string& name,
+                   const TellingOptions& options) {
+  return Teller(judgement, name, options).text();
+}
+
+std::string jsonOf(const Judgement& judgement, const std::string& name) {
+  const History& history = judgement.history;
+  const Verdict verdict = !judgement.violated.empty() ? Verdict::NotLinearizable
+                          : judgement.unknown() != 0  ? Verdict::Unknown
+                                                      : Verdict::Linearizable;
+  std::vector<std::string> notes;
+  for (const auto* each : {&history.warnings, &history.notes}) {
+    for (const std::string& note : *each) notes.push_back(inQuotes(note));
+  }
+  std::string out = fmt::format(
+      R"({{"file":{},"verdict":"{}","model":"{}","operations":{},"processes":{},"notes":[{}],)",
+      inQuotes(name), verdictTexts[static_cast<int>(verdict)], history.model->text,
+      history.operations.size(), history.processes.size(), fmt::join(notes, ","));
+  out += R"("keys":[)";
+  for (std::uint32_t i = 0; i < judgement.parts.size(); ++i) {
+    if (i > 0) out += ',';
+    appendKeyJson(out, judgement, i);
+  }
+  out += "]}\n";
+  return out;
+}
+
+}  // namespace raft::check

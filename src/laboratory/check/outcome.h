@@ -1,0 +1,41 @@
+// How an operation ended, according to the fields of its record. Internal.
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <span>
+
+#include "check/fields.h"
+#include "linear/objects.h"
+
+namespace raft::check {
+
+// Whether callers need the response of the function.
+inline bool isQuestion(linear::Function function) {
+  return function == linear::Function::Read || function == linear::Function::Dequeue;
+}
+
+enum class Ending : std::uint8_t {
+  Done,
+  Absent,    // the operation found no such key
+  Mismatch,  // the operation found another value or version, and changed nothing
+  Failed,    // the operation did not take effect
+  Unknown,   // the operation may take effect, also later
+};
+
+// The meaning of a word such as "ok", "rejected" or "ErrMaybe".
+std::optional<Ending> endingOfWord(const Form& word);
+
+struct Ended {
+  Ending ending = Ending::Done;
+  // The field that leaves open whether the operation failed or is unknown; null: it is certain.
+  const Field* guess = nullptr;
+};
+
+// The ending according to all fields with a role that tells it. Marks them as read. Throws
+// Unreadable if it does not understand one, or if two contradict each other.
+Ended endingOf(std::span<Field* const> fields, linear::Function function);
+
+// Whether the name or the value of a field without a role suggests that it tells an outcome.
+bool mayTellOutcome(const Field& field);
+
+}  // namespace raft::check

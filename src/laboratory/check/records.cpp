@@ -1,0 +1,164 @@
+#include <algorithm>
+
+#include "check/fields.h"
+#include "check/reading.h"
+
+namespace raft::check {
+namespace {
+
+// Compressed formats of histories. Only gzip is supported.
+constexpr struct {
+  std::string_view beginning;
+  const char* name;
+  const char* command;
+} otherFormats[] = {
+    {"\x28\xb5\x2f\xfd", "packed by zstd", "zstd -dc"},
+    {"\xfd\x37zXZ", "packed by xz", "xz -dc"},
+    {"BZh", "packed by bzip2", "bzip2 -dc"},
+    {"PK\x03\x04", "packed by zip", "unzip -p"},
+    {{"\xff\xfe\0\0", 4}, "in UTF-32", "iconv -f UTF-32 -t UTF-8"},
+    {{"\0\0\xfe\xff", 4}, "in UTF-32", "iconv -f UTF-32 -t UTF-8"},
+    {{"{\0", 2}, "in UTF-16", "iconv -f UTF-16LE -t UTF-8"},
+    {"\xff\xfe", "in UTF-16", "iconv -f UTF-16 -t UTF-8"},
+    {"\xfe\xff", "in UTF-16", "iconv -f UTF-16 -t UTF-8"},
+};
+
+// Whether it is a record of a client's operation.
+bool isOfClient(const Form& form) {
+  if (form.kind == Form::Kind::Tagged) return isOfClient(form.items[0]);
+  if (form.kind != Form::Kind::Map) return false;
+  Fields fields(form);
+  if (const Form* process = fields.read(Role::Process)) {
+    return !isNemesis(*process) &&
+           (fields.has(Role::Type) || fields.has(Role::Call) || fields.has(Role::Function));
+  }
+  return (fields.has(Role::Call) && fields.has(Role::Input)) ||
+         (fields.has(Role::Call) && fields.has(Role::Function) && fields.has(Role::Key)) ||
+         (fields.has(Role::Type) && fields.has(Role::Id) && fields.has(Role::Value));
+}
+
+// The history in a map that is not an operation, under any key. Null if it has none.
+Form* historyIn(Form& map) {
+  if (map.findAny({"process", "call", "Call"})) return nullptr;
+  Form* history = nullptr;
+  for (std::size_t i = 1; i < map.items.size(); i += 2) {
+    Form& value = map.items[i];
+    if (value.kind != Form::Kind::List || std::ranges::none_of(value.items, isOfClient)) continue;
+    if (history) {
+      unreadable(value.at,
+                 "this is another list of operations, after that of {}:{}: expected all operations "
+                 "of a history in one list",
+                 history->at.line, history->at.column);
+    }
+    history = &value;
+  }
+  return history;
+}
+
+// The form without the tag of a record: #jepsen.history.Op{:index 0, …}.
+Form asOperation(Form form) {
+  while (form.kind == Form::Kind::Tagged) form = Form(std::move(form.items[0]));
+  if (form.kind != Form::Kind::Map) {
+    unreadable(form.at, "{} found here: expected an operation, which is a map", form.called());
+  }
+  return form;
+}
+
+}  // namespace
+
+const char* const anOperation =
+    "an operation, as in {:process 0, :type :invoke, :f :read, :value nil} or {\"process\": 0, "
+    "\"type\": \"invoke\", \"f\": \"read\"}";
+
+// Detects the format of the file.
+void Records::begin() {
+  for (const auto& [beginning, name, command] : otherFormats) {
+    if (bytes_.ahead(beginning.size()) != beginning) continue;
+    unreadable(bytes_.at(),
+               "{} stands here, as in a file that is {}: expected text; try: {} FILE | raftlab "
+               "check -",
+               byteText(bytes_.peek()), name, command);
+  }
+  skipByteOrderMark(bytes_);
+  const std::uint64_t begin = bytes_.taken();
+  skipToForm(bytes_);
+  refuseOddBlank(bytes_);
+  columns_ = Columns::detect(bytes_.ahead(1 << 16), bytes_.taken() == begin);
+  if (columns_) {
+    format_ = Format::Columns;
+    return;
+  }
+  if (bytes_.peek() == '[' || bytes_.peek() == '(') {
+    opening_ = bytes_.at();
+    closing_ = bytes_.take() == '[' ? ']' : ')';
+    skipToForm(bytes_);
+  }
+  format_ = beginsJson(bytes_.ahead(400)) ? Format::Json : Format::Edn;
+}
+
+std::string Records::cutOff() const {
+  if (at_.line <= 1 || closing_ != 0) return "; is the file cut off?";
+  return fmt::format("; is the file cut off? The lines above line {} can be checked alone",
+                     at_.line);
+}
+
+// Whether no operation follows. Reports anything else that follows.
+bool Records::atEnd() {
+  const int byte = bytes_.peek();
+  if (closing_ != 0 && byte == closing_) {
+    bytes_.take();
+    closing_ = 0;
+    skipToForm(bytes_);
+    if (bytes_.peek() == Bytes::end) return true;
+    refuseOddBlank(bytes_);
+    unreadable(bytes_.at(), "{} follows the end of the history", byteText(bytes_.peek()));
+  }
+  if (byte == Bytes::end) {
+    if (closing_ != 0 && bytes_.wrong().empty() && !bytes_.interrupted()) {
+      endsEarly(bytes_.at(), ": expected '{}' for the bracket of {}:{}", closing_, opening_.line,
+                opening_.column);
+    }
+    return true;
+  }
+  if (byte != '{' && byte != '#') {
+    refuseOddBlank(bytes_);
+    unreadable(bytes_.at(), "{} found here: expected {}", byteText(byte), anOperation);
+  }
+  return false;
+}
+
+std::optional<Form> Records::nextInFile() {
+  const bool isFirst = format_ == Format::Unknown;
+  if (isFirst) begin();
+  if (columns_) {
+    std::optional<Form> operation = columns_->next(bytes_);
+    if (operation) at_ = operation->at;
+    return operation;
+  }
+  if (isFirst && bytes_.peek() == Bytes::end) return std::nullopt;
+  skipToForm(bytes_);
+  at_ = bytes_.at();
+  if (atEnd()) return std::nullopt;
+  if (format_ == Format::Edn) return asOperation(readEdn(bytes_));
+  if (bytes_.peek() == '#') unreadable(at_, "'#' found here: expected an object, as above");
+  return readJson(bytes_);
+}
+
+std::optional<Form> Records::next() {
+  if (!held_) {
+    std::optional<Form> form = nextInFile();
+    Form* const history = form ? historyIn(*form) : nullptr;
+    if (!history) return form;
+    held_ = Form(std::move(*history));
+    if (const auto more = nextInFile()) {
+      unreadable(more->at,
+                 "more text follows the map that holds the history: expected one history a file");
+    }
+  }
+  if (heldAt_ == held_->items.size()) return std::nullopt;
+  Form form = asOperation(std::move(held_->items[heldAt_++]));
+  at_ = form.at;
+  return form;
+}
+
+}  // namespace raft::check

@@ -1,0 +1,49 @@
+#include "check/times.h"
+
+#include <charconv>
+#include <optional>
+#include <string>
+
+namespace raft::check {
+namespace {
+
+// Recorders write "never" as the largest 64-bit number, or as half of it to leave room for sums. As
+// nanoseconds since 1970, that is in the year 2116.
+constexpr Timestamp largest = 0x1p62L - 1;
+// Go's zero time, in the year 1.
+constexpr Timestamp unset = -62'135'596'800e9L;
+
+std::optional<Timestamp> timestampOf(const Form& form) {
+  const bool isInst = form.kind == Form::Kind::Tagged && form.text == "inst";
+  const std::string& given = isInst ? form.items[0].text : form.text;
+  if (form.kind != Form::Kind::Number && form.kind != Form::Kind::String && !isInst) return {};
+  if (const auto instant = given.contains(':') ? parseInstant(given) : std::nullopt) {
+    return static_cast<Timestamp>(instant->seconds) * 1e9L + instant->nanoseconds;
+  }
+  if (given == "Inf" || given == "+Inf" || given == "Infinity" || given == "inf") return endless;
+  // Leading zeros in a string do not make it octal.
+  const bool isNumber = form.kind == Form::Kind::Number;
+  const std::string text = isNumber ? canonicalNumber(given).value_or("") : given;
+  const char* const end = text.data() + text.size();
+  Timestamp time = 0;
+  const auto [at, error] = std::from_chars(text.data(), end, time);
+  return error == std::errc() && at == end ? std::optional(time) : std::nullopt;
+}
+
+}  // namespace
+
+Timestamp timeOfCall(const Form& form) {
+  const std::optional<Timestamp> time = timestampOf(form);
+  if (time && *time >= 0 && *time < largest) return *time;
+  unreadable(form.at, "{} found here: expected a time, as a number from 0 on and below 2^62",
+             form.called());
+}
+
+Timestamp timeOfReturn(const Form* form) {
+  if (!form || form->kind == Form::Kind::Nil) return endless;
+  const std::optional<Timestamp> time = timestampOf(*form);
+  if (time && (*time == -1 || *time == unset || *time >= largest)) return endless;
+  return timeOfCall(*form);
+}
+
+}  // namespace raft::check

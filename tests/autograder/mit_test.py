@@ -1,0 +1,140 @@
+"""`raftlab grade DIRECTORY` for the lab of MIT 6.5840, and for a class with several languages."""
+import os
+import shutil
+import subprocess
+
+from grader.kit_test import InAFolder
+from grader.mit_labs import MISTAKES, RAFT, edited, write_lab
+from grader.support import GRADING, PROGRAM, ROOT, add_case, grade, outcomes, run
+from support import manual
+from support.conda import installed
+from support.marks import SLOW, THOROUGH, mark
+
+MARK = mark(tier=SLOW, sanitizers=False, computes=True, timeout=1200)
+
+
+class LabTest(InAFolder):
+    def setUp(self):
+        super().setUp()
+        self.path = f"{installed('go')}:{os.path.dirname(PROGRAM)}:{os.environ['PATH']}"
+
+    def grade(self, *flags, raft=RAFT, year=2025):
+        lab = write_lab(self.folder / f"lab {year}", raft, year)
+        before = {file: file.stat().st_mtime_ns for file in lab.rglob("*")}
+        report = grade([lab], *flags, folder=self.folder, PATH=self.path)[1]
+        self.assertEqual({file: file.stat().st_mtime_ns for file in lab.rglob("*")}, before)
+        return report
+
+    def expect_pass(self, *flags, **lab):
+        report = self.grade("--strict", *flags, **lab)
+        self.assertEqual(report["verdict"], "passed", report)
+        return " ".join(report["notes"])
+
+
+class Correct(LabTest):
+    def test_both_layouts_pass_strictly(self):
+        for year, seeds in (2024, "1..3"), (2025, "4..6"):
+            self.assertIn("the log from rf.log, the snapshot's index from rf.log[0].Index",
+                          self.expect_pass("--seeds", seeds, year=year))
+
+    def test_a_lab_without_a_module_runs(self):
+        self.expect_pass("--topic", "command", year=2020)
+
+    def test_an_init_runs_in_a_file_with_a_name_of_the_tester(self):
+        lab = write_lab(self.folder / "lab 2025")
+        (lab / "src/raft1/server.go").write_text(
+            'package raft\nvar leads string\nfunc init() { leads = "leader" }\n', "utf-8")
+        self.expect_pass("--topic", "election", "--seeds", "1",
+                         raft=edited('rf.term, rf.role == "leader"', "rf.term, rf.role == leads"))
+
+    def test_misleading_fields_are_not_read_and_cost_no_point(self):
+        raft = edited("votedFor", "choice", "commitIndex", "safe", "rf.log", "rf.entries",
+                      "\tlog  ", "votedFor, commitIndex int; log, entries ")
+        said = self.expect_pass("--fair", "--topic", "restart", raft=raft)
+        self.assertRegex(said, "the log from rf.entries.* only by behaviour: votes, commits")
+
+    def test_a_lab_that_only_elects_is_told_what_counts(self):
+        report = self.grade("--topic", "challenge", "--keep-going", "--seeds", "1..3",
+                            raft=edited('if rf.role != "leader"', "if true"))
+        self.assertEqual([name for name, word in outcomes(report).items() if word != "passed"],
+                         ["command", "stopped-leader"])
+        self.assertIn("Start replicates nothing yet", str(report["notes"]))
+
+    def test_gofmt_and_vet_accept_the_adapter(self):
+        for command in (["gofmt", "-d", ".", ROOT / "tests/autograder/programs/mit"],
+                        ["go", "vet", "-trimpath", "./..."]):
+            done = subprocess.run(command, cwd=GRADING / "mit", capture_output=True, text=True,
+                                  env=os.environ | {"PATH": self.path, "CGO_ENABLED": "0"},
+                                  check=False)
+            self.assertEqual(done.stdout + done.stderr, "")
+
+
+class Mistakes(LabTest):
+    def check(self, test, words, *edits):
+        report = self.grade("--topic", test, raft=edited(*edits))
+        failure = report["failure"] or report["cannotStart"]
+        said = [failure.get(key) for key in ("rule", "sentence", "advice")]
+        self.assertIn(words, str([said, [note for note in report["notes"] if "capital" in note]]))
+        self.assertEqual(failure.get("file", "failure.yaml"), "failure.yaml")  # so it repeats
+
+    def test_a_failure_that_does_not_repeat_has_its_page(self):
+        raft = edited('"sync"', '"sync"; "os"', "LastTerm int", "LastTerm int; Unique []byte",
+                      "votes, args :=",
+                      'unique, _ := os.ReadFile("/proc/sys/kernel/random/uuid"); votes, args :=',
+                      "rf.last().Term}", "rf.last().Term, unique}", *MISTAKES["two votes"][2:])
+        report = self.grade("--topic", "split-vote", raft=raft)
+        self.assertRegex(str(report["notes"]), "may not repeat.*open failure.html")
+        self.assertTrue(report["failure"]["events"] and (self.folder / "failure.html").exists())
+
+    def test_what_prevents_the_build_is_named(self):
+        report = self.grade(raft=RAFT + "var broken = nothing\n")
+        self.assertRegex(str(report["cannotStart"]), r"raft1/raft.go:\d+:\d+: undefined: nothing")
+        (self.folder / "go").write_text("#!/bin/sh\necho go1.19.8\n")
+        (self.folder / "go").chmod(0o755)
+        self.path = f"{self.folder}:{self.path}"
+        self.assertIn("Go 1.25 or later, and PATH has go1.19.8", str(self.grade()["cannotStart"]))
+
+    def test_the_guide_leads_to_a_named_bug(self):
+        write_lab(self.folder / "6.5840", edited(*MISTAKES["two votes"][2:]))
+        manual.ENVIRONMENT["PATH"] = self.path
+        for command in manual.commands(manual.page("mit"))[0]:
+            self.assertEqual(manual.run(command, self.folder), "")
+
+
+for name, mistake in MISTAKES.items():
+    add_case(Mistakes, name, Mistakes.check, *mistake)
+
+
+class Class(LabTest):
+    def check_languages(self, *flags):
+        work = self.folder / "submissions"
+        (write_lab(work / "lab") / "plot.py").touch()
+        (work / "go/nested").mkdir(parents=True)
+        shutil.copy(ROOT / "tests/autograder/programs/filled.go", work / "go/nested/my_raft.go")
+        shutil.copytree(GRADING / "python", work / "other",
+                        ignore=shutil.ignore_patterns("my_raft.py"))
+        (work / "other/build.sh").write_text("cp reference.py built.py")
+        (work / "other/my_raft.sh").write_text("exec /usr/bin/python3 built.py")
+        done = subprocess.run(["sh", GRADING / "grade-all.sh", "--topic", "command", *flags],
+                              cwd=self.folder, env=os.environ | {"PATH": self.path},
+                              capture_output=True, text=True, check=True)
+        self.assertEqual(done.stdout.split()[1:],
+                         [f'"{name}","passed",2,1,1,' for name in ("go", "lab", "other")])
+
+    def test_the_script_takes_any_language(self):
+        self.check_languages()
+
+    @mark(tier=THOROUGH)
+    def test_it_builds_as_the_other_user(self):
+        if os.geteuid() == 0:
+            self.check_languages("--user", "nobody")
+        else:
+            self.assertIn("only root can", run("--user", "nobody", ".", folder=self.folder).stderr)
+
+    def test_watch_shows_a_passing_run_and_overwrites_no_page_of_the_user(self):
+        (self.folder / "split-vote.html").write_text("mine")
+        done = run("--watch", "split-vote", "--", "python3", GRADING / "python/reference.py",
+                   folder=self.folder)
+        self.assertRegex(done.stdout, r"(?s)One run:.*becomes\s+leader.*open split-vote-2.html")
+        self.assertEqual((done.returncode, (self.folder / "split-vote.html").read_text()),
+                         (0, "mine"))
