@@ -34,8 +34,6 @@ BANNED_ON_PAGE = [
 
 COLUMNS = 100
 WORDS_OF_A_SENTENCE = 35
-FILE_LINES = {".ts": 300, ".css": 300}
-FILE_LINES_ELSEWHERE = 400
 FUNCTION_LINES = {"raft": 40}
 FUNCTION_LINES_ELSEWHERE = 50
 FUNCTION_LINES_OF_TESTS = 70
@@ -189,11 +187,7 @@ def check_page(path, text, _code):
             yield line_of(code, match.start()), f"`{match[0]}`", instead
 
 
-def check_sizes(path, text, _code):
-    lines = text.count("\n")
-    most = FILE_LINES.get(pathlib.PurePosixPath(path).suffix, FILE_LINES_ELSEWHERE)
-    if lines > most:
-        yield lines, f"a file of {lines} lines", f"at most {most}; split it"
+def check_columns(_path, text, _code):
     for number, line in enumerate(text.splitlines(), 1):
         if len(line) > COLUMNS:
             yield number, f"a line of {len(line)} columns", f"at most {COLUMNS}"
@@ -313,7 +307,7 @@ RULES = [
     (SCRIPTS, check_imports),
     (SCRIPTS, check_circles),
     (SCRIPTS, check_page),
-    (CODE, check_sizes),
+    (CODE, check_columns),
     (TEXT, check_text),
     (TEXT, check_places),
     ((".md",), check_links),

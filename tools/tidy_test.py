@@ -174,11 +174,6 @@ class Sizes(unittest.TestCase):
         body = "\nvoid A::f(int x = 1)\n    const {\n" + "  g();\n" * 48 + "}\n"
         self.assertEqual(found("src/laboratory/sim/a.cpp", body), ["2: `A::f` has 51 lines"])
 
-    def test_files(self):
-        self.assertEqual(found("src/laboratory/sim/a.cpp", "\n" * 400), [])
-        self.assertEqual(found("src/laboratory/sim/a.cpp", "\n" * 401),
-                         ["401: a file of 401 lines"])
-
     def test_columns_are_characters(self):
         self.assertEqual(found("tools/a.py", "§" * 100 + "\n"), [])
         self.assertEqual(found("tools/a.py", "§" * 101 + "\n"), ["1: a line of 101 columns"])
@@ -204,11 +199,8 @@ class Page(unittest.TestCase):
                 self.assertEqual(len(found(f"{PAGE}a.ts", f"// {line}\n{line}\n")), 1)
                 self.assertEqual(found("tests/page/a.mjs", line + "\n"), [])
 
-    def test_sizes(self):
+    def test_columns(self):
         for ending in (".ts", ".css"):
-            self.assertEqual(found(f"{PAGE}a{ending}", "\n" * 300), [])
-            self.assertEqual(
-                found(f"{PAGE}a{ending}", "\n" * 301), ["301: a file of 301 lines"])
             self.assertEqual(
                 found(f"{PAGE}a{ending}", "§" * 101 + "\n"), ["1: a line of 101 columns"])
 

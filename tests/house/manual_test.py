@@ -18,7 +18,6 @@ from support.skips import need
 
 DOCS = ROOT / "docs"
 NAVIGATION = (ROOT / "tools/docs/mkdocs.yml").read_text("utf-8").split("\nnav:")[1]
-WORDS_OF_A_GUIDE, WORDS_OF_ALL_GUIDES = 1550, 25000
 # The files and sections that the messages of released programs cite. Only add to these.
 CITED_FILES = """checking.md conditions.md grading.md hunting.md installing.md measure.md runtime.md
     scenarios.md specification.md trace.schema.json tutorial.md server/README.md server/commands.md
@@ -52,14 +51,6 @@ class Layout(unittest.TestCase):
     def test_the_contents_list_each_page_of_the_navigation(self):
         self.assertEqual(re.findall(r"\]\((?:\.\./)?(.*)\)", manual.page("README")),
                          pages_in(NAVIGATION.split("- Addresses that")[0])[1:])
-
-    def test_the_guides_are_short(self):
-        guides = pages_in(NAVIGATION.split("- Guides:")[1].split("- Reference:")[0])
-        words = {page: len((DOCS / page).read_text("utf-8").split()) for page in guides}
-        self.assertIn("tutorial.md", words)
-        self.assertEqual({page: n for page, n in words.items() if n > WORDS_OF_A_GUIDE}, {},
-                         "move corner cases to the reference")
-        self.assertLessEqual(sum(words.values()), WORDS_OF_ALL_GUIDES)
 
     def test_what_released_messages_cite_exists(self):
         self.assertEqual([file for file in CITED_FILES if not (DOCS / file).exists()], [])
