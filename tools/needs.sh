@@ -50,7 +50,7 @@ clang,quick clang-22       clang++-22               clang 22
 clang lld-22               ld.lld-22                lld 22
 clang libclang-rt-22-dev   $SANITIZERS              the sanitizers of clang 22
 clang llvm-22              llvm-symbolizer-22       the symbolizer of LLVM 22
-format clang-format-19    clang-format-19          clang-format 19
+format clang-format-22    clang-format-22          clang-format 22
 lint  clang-tidy-22       clang-tidy-22            clang-tidy 22
 lint  clang-tools-22      clang-scan-deps-22       clang-scan-deps 22
 lint  libclang-rt-22-dev  $FUZZER_HEADER           the libFuzzer headers of clang 22

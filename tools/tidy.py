@@ -338,8 +338,8 @@ def files():
 
 
 def formatting(paths):
-    """clang-format's own complaints; None if version 19, whose opinion we follow, is not there."""
-    program = shutil.which("clang-format-19")
+    """clang-format's own complaints; None if version 22, whose opinion we follow, is not there."""
+    program = shutil.which("clang-format-22")
     if program is None:
         return None
     command = [program, "--dry-run", "--Werror", "--ferror-limit=1", "--", *paths]
@@ -363,7 +363,7 @@ def main(arguments):
         print(f"{place}: not formatted; expected: what `./dev format` makes of it")
         count += 1
     if places is None:
-        print("SKIPPED: formatting: clang-format-19 is not installed")
+        print("SKIPPED: formatting: clang-format-22 is not installed")
     print(f"tidy: {len(paths)} files, {count} complaints")
     return 1 if count else 0
 

@@ -325,8 +325,8 @@ class Prose(unittest.TestCase):
 
 class Formatting(unittest.TestCase):
     def test_clang_format_is_asked(self):
-        if tidy.shutil.which("clang-format-19") is None:
-            self.skipTest("clang-format-19 is not installed")
+        if tidy.shutil.which("clang-format-22") is None:
+            self.skipTest("clang-format-22 is not installed")
         bad = tidy.ROOT / "build" / "tidy_test.cpp"
         bad.parent.mkdir(exist_ok=True)
         bad.write_text("int   f( ) ;\n")

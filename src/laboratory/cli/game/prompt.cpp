@@ -197,7 +197,7 @@ class Prompt {
         rest, "the last that it move moves step steps action actions command times please");
     const bool isOne = word.empty() || word == "one";
     const std::uint64_t count = scenario::lowered(word) == "all" ? UINT64_MAX
-                                : isOne                          ? 1
+                                : isOne ? 1
                                         : text::parseCount(word).value_or(0);
     if (count == 0)
       return decline(withHelp("expected `undo` alone, or with a number of moves", "undo"));
