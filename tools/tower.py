@@ -89,7 +89,7 @@ BANNED_HEADERS = {
         .split(), NO_THREADS),
     **dict.fromkeys(
         "iostream istream ostream fstream sstream spanstream syncstream cstdio stdio.h print "
-        "iomanip filesystem format locale".split(), NO_IO),
+        "iomanip filesystem locale".split(), NO_IO),
 }
 
 # Words that the lower floors do not contain, and what to do instead.
