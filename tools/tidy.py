@@ -43,8 +43,6 @@ SCRIPTS = (".ts", ".mjs", ".js")
 CODE = CPP + SCRIPTS + (".css", ".py", ".sh", ".cmake", "CMakeLists.txt", "raftlab", "dev", "run")
 TEXT = CODE + (".md", ".json", ".yaml", ".yml", ".in", ".txt", ".html")
 PAGE = "src/laboratory/page/ui/"
-# The imports that may close a circle. Add none.
-CIRCULAR = {("facts", "dock"), ("search-box", "dock"), ("space-time-input", "dock"), ("why", "ask")}
 STANDARD_FOLDERS = "bin boot dev etc home lib media mnt opt proc root run sbin srv sys tmp usr var"
 
 
@@ -160,8 +158,7 @@ def page_imports(name: str, text: str | None = None) -> list[str]:
     file = ROOT / PAGE / f"{name}.ts"
     if text is None:
         text = file.read_text("utf-8") if file.is_file() else ""
-    imported = re.findall(r'\b(?:from|import) "\./([\w-]+)"', text)
-    return [each for each in imported if (name, each) not in CIRCULAR]
+    return re.findall(r'\b(?:from|import) "\./([\w-]+)"', text)
 
 
 def check_circles(path: str, text: str, _code: str) -> Iterator[tuple[int, str, str]]:

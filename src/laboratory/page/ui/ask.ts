@@ -4,9 +4,8 @@ import type { Answer } from "./core";
 import { el } from "./dom";
 import type { Moment } from "./moment";
 import { prose } from "./prose";
-import type { ServerState } from "./run";
+import type { Question, ServerState } from "./run";
 import { clock } from "./time-bar";
-import type { Question } from "./why";
 
 export type Ask = (place: number, condition: string) => Promise<Answer>;
 

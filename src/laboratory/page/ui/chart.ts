@@ -1,7 +1,6 @@
 // A curve between two axes: shares over time, or over a count. It is a slider, too: the keys choose
 // one of its points.
-import { attribute, el, svg } from "./dom";
-import { taken } from "./dock";
+import { attribute, el, svg, taken } from "./dom";
 
 /** Around the curve, in pixels. */
 const room = { left: 48, right: 20, top: 22, bottom: 22 };

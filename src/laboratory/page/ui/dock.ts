@@ -1,6 +1,6 @@
 // The panel below the picture: tabs with the facts, the space-time diagram, the servers and the
 // scenario, and a field that searches the facts. Its height can be dragged.
-import { attribute, el } from "./dom";
+import { attribute, el, taken } from "./dom";
 import { facts } from "./facts";
 import { inspector } from "./inspector";
 import type { Control, Moment, Part } from "./moment";
@@ -97,12 +97,6 @@ export function dock(
     },
     zoom: (closer) => { if (chosen === "space-time") diagram.zoom(closer); },
   };
-}
-
-/** Call this for a handled event, so that it acts nowhere else. */
-export function taken(event: Event): void {
-  event.preventDefault();
-  event.stopPropagation();
 }
 
 const least = 136;

@@ -82,3 +82,9 @@ export function attribute(element: Element, name: string, value: string | number
     element.setAttribute(name, String(value));
   }
 }
+
+/** Call this for a handled event, so that it acts nowhere else. */
+export function taken(event: Event): void {
+  event.preventDefault();
+  event.stopPropagation();
+}

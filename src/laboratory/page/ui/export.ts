@@ -1,6 +1,5 @@
 // The menu that saves the run as files. The page makes them itself and sends nothing.
-import { taken } from "./dock";
-import { attribute, el } from "./dom";
+import { attribute, el, taken } from "./dom";
 import { jsonLines, mermaid, shiViz } from "./formats";
 import type { Control, Moment, Part } from "./moment";
 import { asPng, asSvg, diagramPicture } from "./picture-file";

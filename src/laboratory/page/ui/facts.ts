@@ -1,6 +1,5 @@
 // A table of all facts. Only the rows in sight exist, but screen readers learn the number of all.
-import { taken } from "./dock";
-import { attribute, el, text } from "./dom";
+import { attribute, el, taken, text } from "./dom";
 import type { Control, Moment, Part } from "./moment";
 import type { Run } from "./run";
 import { searchBox } from "./search-box";

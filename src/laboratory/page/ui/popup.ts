@@ -1,6 +1,5 @@
 // A menu that opens beside a server, a link or a message.
-import { taken } from "./dock";
-import { el, text } from "./dom";
+import { el, taken, text } from "./dom";
 
 export interface Item {
   name: string;

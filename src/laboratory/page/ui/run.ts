@@ -166,6 +166,13 @@ export interface Premise {
   uncommitted?: number;
 }
 
+/** A question with its answer, in words. */
+export interface Question {
+  question: string;
+  answer: string[];
+  premise?: Premise;
+}
+
 export interface Patch {
   [key: string]: unknown;
 }

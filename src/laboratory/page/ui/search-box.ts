@@ -1,6 +1,5 @@
 // The field that searches the facts, with the number of hits and buttons to go through them.
-import { taken } from "./dock";
-import { el, text } from "./dom";
+import { el, taken, text } from "./dom";
 import type { Control, Moment } from "./moment";
 import { Search } from "./search";
 import { countUpTo } from "./telling";

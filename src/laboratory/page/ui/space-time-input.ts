@@ -1,5 +1,5 @@
 // Pointer, wheel and keys on the space-time diagram.
-import { taken } from "./dock";
+import { taken } from "./dom";
 
 export interface Moves {
   /** To the right, in pixels. */

@@ -5,14 +5,8 @@ import {
 import { el } from "./dom";
 import type { Moment, Part } from "./moment";
 import { prose } from "./prose";
-import type { Premise } from "./run";
+import type { Premise, Question } from "./run";
 import { countWhile } from "./telling";
-
-export interface Question {
-  question: string;
-  answer: string[];
-  premise?: Premise;
-}
 
 /** The most likely one first. None assumes what the page does not show at this moment. */
 export function questionsAt(moment: Moment): Question[] {
