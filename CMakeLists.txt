@@ -3,7 +3,7 @@ project(raftlab VERSION 0.17.0 LANGUAGES CXX
         DESCRIPTION "Raft that can be watched, broken, checked and built on")
 
 option(RAFTLAB_BUILD_PROGRAM
-       "Build the program raftlab (needs CLI11, fmt, yaml-cpp, nlohmann-json, zlib, libedit)"
+       "Build the program raftlab (needs CLI11, yaml-cpp, nlohmann-json, zlib, libedit)"
        ${PROJECT_IS_TOP_LEVEL})
 set(RAFTLAB_BUILD_RUNTIME AUTO CACHE STRING
     "Build raftlab::runtime (needs Asio, xxHash, OpenSSL): ON, OFF, or AUTO for if these are there")
@@ -12,7 +12,7 @@ if(RAFTLAB_BUILD_PROGRAM)
   set(server AUTO)
 endif()
 set(RAFTLAB_BUILD_SERVER ${server} CACHE STRING
-    "Build raftlab-server (needs the runtime, CLI11, fmt, Lua 5.1): ON, OFF, or AUTO")
+    "Build raftlab-server (needs the runtime, CLI11, Lua 5.1): ON, OFF, or AUTO")
 option(RAFTLAB_BUILD_TESTS "Build the tests (needs GoogleTest)" OFF)
 option(RAFTLAB_BUILD_BENCH "Build the benchmarks (needs Google Benchmark)" OFF)
 option(RAFTLAB_BUILD_LAB "Build the lab with everything else (needs clang 22 for WebAssembly)" OFF)
@@ -88,21 +88,21 @@ raftlab_publish_headers(machine Unspecified)
 raftlab_floor(properties INSTALL LINKS trace spec raft)
 include(RaftlabRuntime)
 if(RAFTLAB_BUILD_PROGRAM)
-  raftlab_floor(check INSTALL LINKS linear PACKAGES fmt nlohmann_json ZLIB)
+  raftlab_floor(check INSTALL LINKS linear PACKAGES nlohmann_json ZLIB)
   # Under sanitizers, tests spend much of their time here.
   raftlab_cold(raftlab_check -O1 -O1)
   raftlab_floor(scenario INSTALL COLD SPLIT language
                 LINKS sim properties check linear explain trace kv raft
-                PACKAGES yaml-cpp fmt nlohmann_json)
+                PACKAGES yaml-cpp nlohmann_json)
   include(RaftlabManual)
   set(scenarios scenario sim properties check linear explain trace kv raft)
-  raftlab_floor(hunt INSTALL COLD LINKS ${scenarios} PACKAGES fmt nlohmann_json)
-  raftlab_floor(explore INSTALL LINKS ${scenarios} PACKAGES fmt)
+  raftlab_floor(hunt INSTALL COLD LINKS ${scenarios} PACKAGES nlohmann_json)
+  raftlab_floor(explore INSTALL LINKS ${scenarios} PACKAGES nlohmann_json)
   raftlab_cold(raftlab_explore -O2 -O1)
-  raftlab_floor(measure INSTALL COLD LINKS ${scenarios} PACKAGES fmt nlohmann_json)
+  raftlab_floor(measure INSTALL COLD LINKS ${scenarios} PACKAGES nlohmann_json)
   raftlab_floor(page INSTALL COLD LINKS ${scenarios} PACKAGES nlohmann_json ZLIB)
   raftlab_floor(autograder INSTALL COLD SPLIT cases judge story
-                LINKS page hunt ${scenarios} PACKAGES fmt nlohmann_json)
+                LINKS page hunt ${scenarios} PACKAGES nlohmann_json)
   include(RaftlabPage)
   include(RaftlabLab)
   if(RAFTLAB_BUILD_LAB)
@@ -110,7 +110,7 @@ if(RAFTLAB_BUILD_PROGRAM)
   endif()
   raftlab_floor(cli PROGRAM raftlab INSTALL COLD
                 LINKS autograder page hunt explore measure ${scenarios}
-                PACKAGES CLI11 fmt nlohmann_json)
+                PACKAGES CLI11 nlohmann_json)
   raftlab_own_runtime(raftlab)
   include(RaftlabCommit)
   include(RaftlabSmall)

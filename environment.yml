@@ -9,7 +9,6 @@ dependencies:
   - cmake >=4.4
   - ninja
   - cli11
-  - fmt
   - yaml-cpp
   - nlohmann_json
   - zlib

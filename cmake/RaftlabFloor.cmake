@@ -20,13 +20,11 @@
 
 # The CMake target of each package that a floor may ask for, and what Debian calls it.
 set(RAFTLAB_PACKAGE_yaml-cpp yaml-cpp::yaml-cpp libyaml-cpp-dev)
-set(RAFTLAB_PACKAGE_fmt fmt::fmt libfmt-dev)
 set(RAFTLAB_PACKAGE_nlohmann_json nlohmann_json::nlohmann_json nlohmann-json3-dev)
 set(RAFTLAB_PACKAGE_CLI11 CLI11::CLI11 libcli11-dev)
 set(RAFTLAB_PACKAGE_ZLIB ZLIB::ZLIB zlib1g-dev)
 # The code of these packages is compiled into our libraries. It gets another namespace there, so
 # that the linker does not mix it with a program's own release of them.
-set(RAFTLAB_NAMESPACE_fmt fmt)
 set(RAFTLAB_NAMESPACE_nlohmann_json nlohmann)
 set(RAFTLAB_NAMESPACE_CLI11 CLI)
 
@@ -64,33 +62,26 @@ function(raftlab_link_package target package)
   if(directories)
     target_include_directories(${target} SYSTEM PUBLIC "$<BUILD_INTERFACE:${directories}>")
   endif()
-  # Each release of Debian has other shared libraries of yaml-cpp and fmt. Our programs contain
-  # both, so that a package which was made on one release installs on the next. Under sanitizers
-  # nobody makes one, and fmt's library saves compiling it in each unit.
-  set(contained "")
-  if(package STREQUAL yaml-cpp)
-    get_target_property(library ${package_target} LOCATION)
-    raftlab_archive_beside(contained "${library}")
-  elseif(TARGET ${package_target}-header-only AND NOT CMAKE_BUILD_TYPE STREQUAL Sanitizers)
-    set(contained ${package_target}-header-only)
-  endif()
   set(namespace ${RAFTLAB_NAMESPACE_${package}})
   get_target_property(type ${package_target} TYPE)
-  if(namespace AND PROJECT_IS_TOP_LEVEL AND (contained OR type STREQUAL INTERFACE_LIBRARY))
+  if(namespace AND PROJECT_IS_TOP_LEVEL AND type STREQUAL INTERFACE_LIBRARY)
     target_compile_definitions(
       ${target} PUBLIC "$<BUILD_INTERFACE:${namespace}=raftlab_${namespace}>")
   endif()
-  if(contained AND PROJECT_IS_TOP_LEVEL)
-    set(package_target "$<BUILD_INTERFACE:${contained}>" "$<INSTALL_INTERFACE:${package_target}>")
+  # Each release of Debian has another shared library of yaml-cpp. Our programs contain it, so that
+  # a package which was made on one release installs on the next.
+  if(package STREQUAL yaml-cpp AND PROJECT_IS_TOP_LEVEL)
+    get_target_property(library ${package_target} LOCATION)
+    raftlab_archive_beside(archive "${library}")
+    if(archive)
+      set(package_target "$<BUILD_INTERFACE:${archive}>" "$<INSTALL_INTERFACE:${package_target}>")
+    endif()
   endif()
   target_link_libraries(${target} PUBLIC ${package_target})
 endfunction()
 
 function(raftlab_warnings target)
   target_compile_options(${target} PRIVATE -Wall -Wextra -Wpedantic)
-  # Debian 12's clang takes that system's libstdc++, whose std::stable_sort uses what is deprecated.
-  target_compile_options(
-    ${target} PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
   # GCC takes a guarded read of a std::optional for a read of an empty one.
   target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 endfunction()

@@ -33,7 +33,7 @@ endif()
 # and `runtime` needs OpenSSL. `raftlab lab` opens a browser with xdg-utils. redis-tools has
 # a client for the server.
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "xdg-utils, redis-tools, g++, cmake, libssl-dev")
-foreach(package IN ITEMS yaml-cpp fmt nlohmann_json CLI11 ZLIB)
+foreach(package IN ITEMS yaml-cpp nlohmann_json CLI11 ZLIB)
   list(GET RAFTLAB_PACKAGE_${package} 1 debian_name)
   string(APPEND CPACK_DEBIAN_PACKAGE_SUGGESTS ", ${debian_name}")
 endforeach()

@@ -86,7 +86,7 @@ raftlab_script_test(
 
 # The small solution needs no part of Raftlab. tests/autograder/solution_test.py follows its README.
 add_executable(solution_tests solution/tests.cpp)
-set_target_properties(solution_tests PROPERTIES CXX_STANDARD 17)
+target_compile_features(solution_tests PRIVATE cxx_std_23)
 raftlab_test_code(solution_tests -O0)
 raftlab_script_test(NAME solution/tests COMMAND $<TARGET_FILE:solution_tests>)
 

@@ -13,14 +13,13 @@ find_library(RAFTLAB_LUA_BITOP_LIBRARY lua5.1-bitop DOC "Lua BitOp, for Lua 5.1"
 find_path(RAFTLAB_HTTP_PARSER_INCLUDE_DIR http_parser.h DOC "The folder with http_parser.h")
 find_library(RAFTLAB_HTTP_PARSER_LIBRARY http_parser DOC "http-parser 2.9")
 find_package(CLI11 QUIET)
-find_package(fmt QUIET)
 find_package(nlohmann_json QUIET)
 raftlab_archive_beside(lua_archive "${RAFTLAB_LUA_C_LIBRARY}")
 set(found lua_archive RAFTLAB_LUA_INCLUDE_DIR RAFTLAB_LUA_CJSON_LIBRARY
-          RAFTLAB_LUA_BITOP_LIBRARY CLI11_FOUND fmt_FOUND RAFTLAB_ASIO_INCLUDE_DIR
+          RAFTLAB_LUA_BITOP_LIBRARY CLI11_FOUND RAFTLAB_ASIO_INCLUDE_DIR
           RAFTLAB_XXHASH_INCLUDE_DIR OpenSSL_FOUND nlohmann_json_FOUND
           RAFTLAB_HTTP_PARSER_INCLUDE_DIR RAFTLAB_HTTP_PARSER_LIBRARY)
-set(packages liblua5.1-0-dev liblua5.1-0-dev lua-cjson-dev lua-bitop-dev libcli11-dev libfmt-dev
+set(packages liblua5.1-0-dev liblua5.1-0-dev lua-cjson-dev lua-bitop-dev libcli11-dev
              libasio-dev libxxhash-dev libssl-dev nlohmann-json3-dev
              libhttp-parser-dev libhttp-parser-dev)
 set(lacks "")
@@ -51,9 +50,8 @@ raftlab_floor(redis SPLIT commands LINKS machine raft TEST_LINKS text)
 file(GLOB member CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/src/server/serve"
      "${PROJECT_SOURCE_DIR}/src/server/serve/member/*.cpp")
 raftlab_floor(serve COLD HOT ${member} LINKS redis runtime node wal machine trace text raft posix
-              PACKAGES fmt nlohmann_json)
-raftlab_floor(torment COLD LINKS serve runtime node linear text raft posix
-              PACKAGES fmt nlohmann_json)
+              PACKAGES nlohmann_json)
+raftlab_floor(torment COLD LINKS serve runtime node linear text raft posix PACKAGES nlohmann_json)
 if(RAFTLAB_BUILD_TESTS)
   raftlab_floor(simulator LINKS torment serve redis runtime node wal machine linear text raft posix
                 TEST_LINKS properties trace)

@@ -45,6 +45,6 @@ foreach(target IN ITEMS raftlab_small_sim raftlab-small)
 endforeach()
 target_compile_definitions(raftlab-small
                            PRIVATE $<TARGET_PROPERTY:raftlab_cli,COMPILE_DEFINITIONS>)
-foreach(package IN ITEMS yaml-cpp fmt nlohmann_json CLI11 ZLIB)
+foreach(package IN ITEMS yaml-cpp nlohmann_json CLI11 ZLIB)
   raftlab_link_package(raftlab-small ${package})
 endforeach()

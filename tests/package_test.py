@@ -111,7 +111,7 @@ class Contents(Package):
         for library in ("libc6 (>=", "zlib1g", "libedit2", "libssl3", "libhttp-parser",
                         "ca-certificates"):
             self.assertIn(library, self.field("Depends"))
-        self.assertNotRegex(self.field("Depends"), "fmt|yaml|stdc", "Debian has other versions")
+        self.assertNotRegex(self.field("Depends"), "yaml|stdc", "Debian has other versions")
         self.assertNotIn("lua", self.field("Depends"), "Lua is linked statically")
         self.assertRegex(self.field("Version"), r"^\d+\.\d+\.\d+-\d+$")
 

@@ -21,11 +21,8 @@ unit=build/checks/$what-${compiler##*/}.cpp
 set -- -std=c++23 -c -fsyntax-only -Wall -Wextra -Wpedantic -Werror -x c++ \
   -Isrc/core -Isrc/laboratory -Isrc/library -Isrc/server
 case $compiler in
-  # GCC 12's std::stable_sort uses what is deprecated, of which clang warns in our place.
   # Only ccache needs the -c. Google Benchmark's macros use __COUNTER__.
-  clang*)
-    set -- "$@" -Wno-deprecated-declarations -Wno-unused-command-line-argument -Wno-c2y-extensions
-    ;;
+  clang*) set -- "$@" -Wno-unused-command-line-argument -Wno-c2y-extensions ;;
 esac
 case $what in
   lower)

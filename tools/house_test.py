@@ -179,7 +179,7 @@ class Raftlab(Checkout):
 
     def test_each_installs_its_own_packages(self):
         tools = self.commands(*TOOLS, "id=echo 1000", "apt-get=exit 1")
-        both = "apt-get install cmake ninja-build g++ libcli11-dev libfmt-dev "
+        both = "apt-get install cmake ninja-build g++ libcli11-dev "
         self.assertIn(f"{both}nlohmann-json3-dev libasio-dev libxxhash-dev libssl-dev "
                       "liblua5.1-0-dev lua-cjson-dev "
                       "lua-bitop-dev libhttp-parser-dev\n",
@@ -238,7 +238,7 @@ class Raftlab(Checkout):
         told = run("env", f"CMAKE_PREFIX_PATH={self.place}/prefix", self.raftlab, "hunt",
                    path=tools)
         self.assertEqual(told.stdout, "one <hunt>\n", told.stderr)
-        self.assertIn("apt-get install libfmt-dev libyaml-cpp-dev", told.stderr)
+        self.assertIn("apt-get install libyaml-cpp-dev", told.stderr)
 
     def test_another_compiler_counts_after_a_build_and_may_have_several_words(self):
         self.write("src/word.h", '#ifndef WORD\n#define WORD "one"\n#endif\n')

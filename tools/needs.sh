@@ -15,7 +15,6 @@ base,server cmake         cmake                    CMake 4.4 or later
 base,server ninja-build   ninja                    Ninja
 base,server,solution g++  g++                      GCC 16 or later
 base,server libcli11-dev  <CLI/CLI.hpp>            CLI11 2
-base,server libfmt-dev    <fmt/format.h>           {fmt} 9
 base  libyaml-cpp-dev     <yaml-cpp/yaml.h>        yaml-cpp 0.7
 base,server nlohmann-json3-dev <nlohmann/json.hpp>      nlohmann-json 3
 base  zlib1g-dev          <zlib.h>                 zlib 1.2
@@ -107,9 +106,8 @@ dev   python3-jsonschema  module:jsonschema        the Python module jsonschema
 dev   libfaketime         /usr/share/doc/libfaketime libfaketime
 dev,peers iproute2        ip                       the program ip
 dev   e2fsprogs           /sbin/mkfs.ext4          mkfs.ext4
-dev   libcpp-httplib-dev  <httplib.h>              cpp-httplib, to build release 0.5.0
-dev   clang-19            clang++-19               clang 19, to build earlier releases
-dev   pkgconf             pkg-config               pkg-config, to build release 0.5.0
+dev   libfmt-dev          <fmt/format.h>           {fmt} 9, to build release 0.17.0
+dev   pkgconf             pkg-config               pkg-config
 dev   python3-yaml        module:yaml              the Python module yaml
 "
 # With systemd, installing one of these starts a server that listens on a port. So they are not

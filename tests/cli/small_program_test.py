@@ -12,7 +12,7 @@ from support.programs import ROOT, program
 MARK = mark(tier=SLOW, needs=("raftlab", "raftlab-small"), sanitizers=False)
 
 POSIX = {"fcntl.h", "sched.h", "signal.h", "sys/ioctl.h", "sys/stat.h", "unistd.h"}
-LIBRARIES = re.compile(r"(fmt|yaml-cpp|nlohmann|CLI|editline)/|zlib\.h|[a-z_]+$")
+LIBRARIES = re.compile(r"(yaml-cpp|nlohmann|CLI|editline)/|zlib\.h|[a-z_]+$")
 GAME = b"SetX=10\nstop leader\nwhy is SetX=10 committed?\nsave game.yaml\n"
 
 
