@@ -132,8 +132,8 @@ add_custom_command(
 
 # raftlab_lab_scripts(<folder> [<packages>]): writes them there. With npm's packages, a person edits
 # scenarios with CodeMirror.
-file(GLOB scripts CONFIGURE_DEPENDS src/laboratory/page/ui/*.ts src/laboratory/lab/ui/*.ts
-                                    src/laboratory/lab/codemirror/*.ts)
+file(GLOB_RECURSE scripts CONFIGURE_DEPENDS src/laboratory/page/ui/*.ts src/laboratory/lab/ui/*.ts
+                                            src/laboratory/lab/codemirror/editing/*.ts)
 function(raftlab_lab_scripts folder)
   add_custom_command(
     OUTPUT "${folder}/page.js" "${folder}/worker.js" "${folder}/start.js" "${folder}/hashes"

@@ -1,4 +1,4 @@
-# The page that shows a run: esbuild makes one script of page/ui/*.ts and one style of *.css,
+# The page that shows a run: esbuild makes one script and one style of the files in page/ui/,
 # and they become a source of raftlab_page.
 #
 # Included by CMakeLists.txt, this file adds that source. Run by the build as a script, it writes
@@ -12,7 +12,7 @@ if(NOT CMAKE_SCRIPT_MODE_FILE)
   endif()
   set(folder "${PROJECT_SOURCE_DIR}/src/laboratory/page/ui")
   set(written "${PROJECT_BINARY_DIR}/page_ui.cpp")
-  file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.ts" "${folder}/*.css")
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${folder}/*.ts" "${folder}/*.css")
   add_custom_command(
     OUTPUT "${written}"
     COMMAND "${CMAKE_COMMAND}" "-DESBUILD=${ESBUILD}" "-DFOLDER=${folder}" "-DWRITTEN=${written}"
@@ -29,10 +29,12 @@ cmake_policy(VERSION 4.4)
 
 include("${CMAKE_CURRENT_LIST_DIR}/RaftlabBundle.cmake")
 
-# Styles in the order of their names; `frame.css` has what the others build on.
-file(GLOB styles "${FOLDER}/*.css")
-list(REMOVE_ITEM styles "${FOLDER}/frame.css")
-set(imports "@import \"${FOLDER}/frame.css\";\n")
+# Styles in the order of their names, whatever their folder; `frame.css` has what the others
+# build on.
+file(GLOB_RECURSE styles "${FOLDER}/*.css")
+list(SORT styles COMPARE FILE_BASENAME)
+list(REMOVE_ITEM styles "${FOLDER}/drawing/frame.css")
+set(imports "@import \"${FOLDER}/drawing/frame.css\";\n")
 foreach(style IN LISTS styles)
   string(APPEND imports "@import \"${style}\";\n")
 endforeach()

@@ -8,6 +8,7 @@ tools/tidy_test.py shows each rule refusing something.
 
 import concurrent.futures
 import pathlib
+import posixpath
 import re
 import shutil
 import subprocess
@@ -17,7 +18,7 @@ from collections.abc import Iterator
 import prose
 from cpp_text import code_only, line_of, outline, without_directives
 from tower import (ALLOWED, BANNED_HEADERS, BANNED_WORDS, BELOW, BELOW_TESTS, LIBRARIES, LOWER,
-                   NO_THREADS, PARTS, ROOMS, allows)
+                   NO_THREADS, PAGE_FOLDERS, PARTS, ROOMS, allows)
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 INSTALLED = (ROOT / "cmake" / "installed_headers.txt").read_text("utf-8").splitlines()
@@ -137,42 +138,64 @@ def check_sentences(path, text, code):
         return
     for match in re.finditer(r'"( +)"', without_directives(code)):
         # But for code in it, and for the fields that a pattern names: `$to {fate=stored?…|…}`.
-        said = re.sub(r"`.*?`|\$\w+|\b\w+(?:=\w+)?\?", "`", text[match.start(1) : match.end(1)])
+        said = re.sub(r"`.*?`|\$\w+|\b\w+(?:=\w+)?\?", "`", text[match.start(1):match.end(1)])
         for _, word, better in prose.words_in(said) if " " in said else ():
             yield line_of(text, match.start()), f"`{word}` in a sentence", better
 
 
-def check_imports(path, text, _code):
-    """The page imports its own folder, and nothing imports the page."""
+def imports(path: str, text: str) -> Iterator[tuple[int, str, str | None]]:
+    """A script's imports, also of types alone: the line, the name, and the page's file, if any."""
     for match in re.finditer(r"""(?:\bfrom|\bimport\b\(?)\s*["']([^"']+)["']""", text):
-        line, name = line_of(text, match.start()), match[1]
+        name = match[1]
+        file = posixpath.normpath(f"{posixpath.dirname(path)}/{name}.ts")
+        is_of_page = name.startswith(".") and file.startswith(PAGE)
+        yield line_of(text, match.start()), name, file if is_of_page else None
+
+
+def page_folder(path: str) -> str:
+    """Empty for the files that stand beside the folders."""
+    return posixpath.dirname(path.removeprefix(PAGE))
+
+
+def check_imports(path: str, text: str, _code: str) -> Iterator[tuple[int, str, str]]:
+    """The page imports its own files, and nothing imports the page."""
+    for line, name, file in imports(path, text):
         if path.startswith(PAGE):
-            if not re.fullmatch(r"\./[\w-]+", name):
-                yield line, f'"{name}" in {PAGE}', f'a file of {PAGE}, such as "./dom"'
+            if file is None:
+                yield line, f'"{name}" in {PAGE}', f'a file of {PAGE}, such as "../drawing/dom"'
         elif "page/ui/" in name:
             yield line, f'"{name}"', f"nothing outside imports {PAGE}"
 
 
-def page_imports(name: str, text: str | None = None) -> list[str]:
-    """The modules that a module of the page imports, also for their types alone."""
-    file = ROOT / PAGE / f"{name}.ts"
-    if text is None:
-        text = file.read_text("utf-8") if file.is_file() else ""
-    return re.findall(r'\b(?:from|import) "\./([\w-]+)"', text)
+def check_page_folders(path: str, text: str, _code: str) -> Iterator[tuple[int, str, str]]:
+    """A folder of the page imports only itself and those before it."""
+    if not path.startswith(PAGE) or not (folder := page_folder(path)):
+        return
+    if folder not in PAGE_FOLDERS:
+        yield 1, f"the folder {folder}/", "one of PAGE_FOLDERS in tools/tower.py"
+        return
+    before = PAGE_FOLDERS[:PAGE_FOLDERS.index(folder)]
+    for line, name, file in imports(path, text):
+        if file and page_folder(file) not in (folder, *before):
+            yield (line, f'"{name}" in {folder}/',
+                   f"{folder}/ or a folder before it ({', '.join(before) or 'none'})")
 
 
 def check_circles(path: str, text: str, _code: str) -> Iterator[tuple[int, str, str]]:
+    """No file of the page imports itself through others."""
     if not path.startswith(PAGE):
         return
-    name = pathlib.PurePosixPath(path).stem
-    ways, seen = [[name, each] for each in page_imports(name, text)], set()
-    for way in ways:
-        if way[-1] == name:
-            line = line_of(text, text.index(f'"./{way[1]}"'))
-            yield line, f"the circle {' -> '.join(way)}", "what they share in a file of its own"
-        elif way[-1] not in seen:
-            seen.add(way[-1])
-            ways += [[*way, each] for each in page_imports(way[-1])]
+    ways = [(line, [path, file]) for line, _, file in imports(path, text) if file]
+    seen = set()
+    for line, way in ways:
+        last = way[-1]
+        if last == path:
+            circle = " -> ".join(pathlib.PurePosixPath(each).stem for each in way)
+            yield line, f"the circle {circle}", "what they share in a file of its own"
+        elif last not in seen and (ROOT / last).is_file():
+            seen.add(last)
+            further = imports(last, (ROOT / last).read_text("utf-8"))
+            ways += [(line, [*way, file]) for _, _, file in further if file]
 
 
 def check_page(path, text, _code):
@@ -302,6 +325,7 @@ RULES = [
     (CPP, check_header),
     (CPP, check_namespace),
     (SCRIPTS, check_imports),
+    (TEXT, check_page_folders),
     (SCRIPTS, check_circles),
     (SCRIPTS, check_page),
     (CODE, check_columns),

@@ -43,12 +43,6 @@ class Layers(unittest.TestCase):
                          ['4: "node/node.h" in an installed header'])
         self.assertEqual(found("src/library/runtime/loop_service.h", text), [])
 
-    def test_the_imports_of_the_page_form_no_circle(self):
-        text = 'import type { Library } from "./library";\n'
-        self.assertIn("1: the circle free-play -> library -> free-play",
-                      found("src/laboratory/page/ui/free-play.ts", text))
-        self.assertEqual(found("src/laboratory/page/ui/lab.ts", text), [])
-
     def test_sim_and_check_do_not_know_each_other_even_in_tests(self):
         self.assertEqual(
             found("src/laboratory/sim/bus.cpp", '\n#include "properties/all.h"\n'),
@@ -180,17 +174,42 @@ class Sizes(unittest.TestCase):
 
 
 class Page(unittest.TestCase):
-    def test_it_imports_its_own_folder_alone(self):
-        text = ('import { el } from "./dom";\nimport type { Run } from "../run";\n'
+    def test_it_imports_its_own_files_alone(self):
+        text = ('import { el } from "./drawing/dom";\nimport type { Run } from "../run";\n'
                 'import "left-pad";\n')
         self.assertEqual(
             found(f"{PAGE}a.ts", text),
             ['2: "../run" in src/laboratory/page/ui/', '3: "left-pad" in src/laboratory/page/ui/'])
 
+    def test_a_folder_imports_itself_and_those_before_it(self):
+        text = ('import type { Run } from "../data/run";\nimport { el } from "./dom";\n'
+                'import type { Dock } from "../panels/dock";\nexport * from "../servers/ring";\n')
+        self.assertEqual(found(f"{PAGE}drawing/a.ts", text),
+                         ['3: "../panels/dock" in drawing/', '4: "../servers/ring" in drawing/'])
+
+    def test_the_files_on_top_import_any_folder_and_no_folder_imports_them(self):
+        text = 'import "./editing/tools";\nimport "./data/run";\nimport "./page";\n'
+        self.assertEqual(found(f"{PAGE}a.ts", text), [])
+        self.assertEqual(found(f"{PAGE}editing/a.ts", 'import "../page";\n'),
+                         ['1: "../page" in editing/'])
+
+    def test_each_folder_has_a_place_in_the_order(self):
+        for folder, name in (("new", "a.ts"), ("new", "a.css"), ("data/deeper", "a.ts")):
+            self.assertEqual(found(f"{PAGE}{folder}/{name}", ""), [f"1: the folder {folder}/"])
+
+    def test_its_imports_form_no_circle(self):
+        text = '// A part of the dock.\nimport type { Dock } from "./dock";\n'
+        self.assertEqual(found(f"{PAGE}panels/search-box.ts", text),
+                         ["2: the circle search-box -> dock -> facts -> search-box"])
+        self.assertEqual(found(f"{PAGE}panels/export.ts", text), [])
+        self.assertEqual(found(f"{PAGE}page.ts", 'import "./stage";\n'),
+                         ["1: the circle page -> stage -> page"])
+
     def test_nothing_else_imports_it(self):
-        text = ('import { el } from "../../src/laboratory/page/ui/dom";\n'
+        text = ('import { el } from "../../src/laboratory/page/ui/page";\n'
                 'import { a } from "./support.mjs";\n')
-        self.assertEqual(found("tests/page/a.mjs", text), ['1: "../../src/laboratory/page/ui/dom"'])
+        self.assertEqual(found("tests/page/a.mjs", text),
+                         ['1: "../../src/laboratory/page/ui/page"'])
 
     def test_words(self):
         for line in ("a.innerHTML = b;", "eval(a);", "new Function(a);", "document.write(a);",
@@ -273,7 +292,6 @@ class Texts(unittest.TestCase):
         here = tidy.machine_places(tidy.pathlib.Path("/", "shelf", "raftlab"))
         self.assertTrue(here.search("in /shelf/other") and here.search("/shelf/raftlab"))
         self.assertFalse(here.search("a bookshelf/raftlab, /shelfmark"))
-
 
     def test_links_lead_somewhere(self):
         text = ("## It's `here`, too\n[a](scenarios.md#disk-latency), [b](../src/core/raft#x), "

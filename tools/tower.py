@@ -55,6 +55,8 @@ NODE_ROOMS = ("node", "node/directory", "node/wire", "node/members", "node/links
               "node/storage", "node/identity", "node/elections", "node/calls", "node/running",
               "node/offline")
 ROOMS.update({room: NODE_ROOMS[:place] for place, room in enumerate(NODE_ROOMS)})
+# The folders of page/ui/. Each may import those before it, and the files beside them import any.
+PAGE_FOLDERS = ("data", "drawing", "servers", "controls", "diagram", "panels", "lessons", "editing")
 # These have the standard library and their LIBRARIES, and nothing that differs from run to run.
 LOWER = ("raft", "kv", "text", "linear", "trace", "explain", "spec", "sim", "properties",
          "machine", "wal", "node", "redis")

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { worker } from "./support.mjs";
 
 const script = execFileSync("esbuild",
-  ["src/laboratory/page/ui/too-late.ts", "--bundle", "--format=esm"]);
+  ["src/laboratory/page/ui/lessons/too-late.ts", "--bundle", "--format=esm"]);
 const { TooLate } = await import(`data:text/javascript;base64,${script.toString("base64")}`);
 const ask = worker();
 const tries = Math.max(30, Number(process.env.RAFTLAB_EFFORT ?? 100) * 0.3);

@@ -8,7 +8,7 @@ import { folder, sampled, scaled, shuffled } from "./support.mjs";
 
 const bundle = join(folder, "replay.mjs");
 execFileSync("esbuild", [
-  "src/laboratory/page/ui/replay.ts", "--bundle", "--format=esm", "--log-level=warning",
+  "src/laboratory/page/ui/data/replay.ts", "--bundle", "--format=esm", "--log-level=warning",
   `--outfile=${bundle}`,
 ]);
 const { Replay } = await import(pathToFileURL(bundle));

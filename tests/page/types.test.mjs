@@ -1,7 +1,7 @@
 // The types of the page and of the lab fit. src/laboratory/page/ui/tsconfig.json has the flags.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
@@ -18,8 +18,8 @@ test("every kind of fact that the page names is in the schema", () => {
   const schema = JSON.stringify(JSON.parse(readFileSync("docs/trace.schema.json", "utf8")));
   const known = new Set([...schema.matchAll(/"kind":\{"const":"(\w+)"/g)].map((found) => found[1]));
   const folder = "src/laboratory/page/ui";
-  const named = readdirSync(folder).filter((name) => name.endsWith(".ts")).flatMap((name) => {
-    const source = readFileSync(join(folder, name), "utf8");
+  const named = globSync(`${folder}/**/*.ts`).flatMap((file) => {
+    const source = readFileSync(file, "utf8");
     return [...source.matchAll(/fact\.kind [!=]== "(\w+)"/g)].map((found) => found[1]);
   });
   assert.ok(named.length > 0, `found ${named.length}`);

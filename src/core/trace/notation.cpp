@@ -103,7 +103,7 @@ std::string entryMeaning(const Entry& entry) {
   return entry.type == EntryType::Noop ? "no-op" : commandText(entry.command);
 }
 
-// This is a format of a page's data, too: page/ui/cluster.ts reads it.
+// This is a format of a page's data, too: page/ui/data/cluster.ts reads it.
 std::string configurationText(const Configuration& configuration, const Names& names) {
   const auto set = [&](const ServerSet& servers) {
     std::string out;

@@ -1,6 +1,6 @@
 // The core of the page that runs scenarios: it reads a scenario, runs it, and answers why.
 //
-// Results are JSON; page/ui/core.ts names their fields. All of this is in the WebAssembly
+// Results are JSON; page/ui/data/core.ts names their fields. All of this is in the WebAssembly
 // module and does without exceptions. A file with mistakes changes nothing: the last good scenario
 // and its run remain.
 #pragma once

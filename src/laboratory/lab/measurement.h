@@ -19,7 +19,7 @@ class Measurement {
 
   // Runs the next seeds. The first seed is 1.
   void goOn(std::uint32_t runs);
-  // All results so far; page/ui/core.ts names the fields.
+  // All results so far; page/ui/data/core.ts names the fields.
   Json told() const;
   // The first seed with this value of a measure, and the time of its run at which the measurement
   // ended. No value: a measurement that never ended, and the time at which it began. Requires that

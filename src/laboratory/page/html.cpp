@@ -63,7 +63,7 @@ std::string join(std::initializer_list<std::string_view> parts) {
   return out;
 }
 
-// An element that no browser runs or shows, with the data as base64 of gzip, for ui/packed.ts.
+// An element that no browser runs or shows, with the data as base64 of gzip, for ui/data/packed.ts.
 std::string dataElement(std::string_view id, std::string_view data) {
   return join(
       {"<script type=\"text/plain\" id=\"", id, "\">", base64(zipped(data)), "</script>\n"});

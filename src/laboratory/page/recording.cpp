@@ -272,7 +272,7 @@ void Recording::advanced() {
 void Recording::noteAnswers() {
   const explain::View view = run_.view();
   Json all = Json::array();
-  // `premise` is what the question assumes (Premise in ui/run.ts).
+  // `premise` is what the question assumes (Premise in ui/data/run.ts).
   const auto ask = [&](const std::string& question, const explain::Answer& answer, Json premise) {
     if (!answer.empty()) all.push_back({textOf(question), textOf(answer), std::move(premise)});
   };

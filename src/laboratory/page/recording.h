@@ -1,7 +1,7 @@
 // A run as data, for a page that shows any moment of it: all facts, the first state of the servers,
 // and the changes that each fact made.
 //
-// The data is JSON, described by ui/run.ts. Facts are those of docs/trace.schema.json, and a
+// The data is JSON, described by ui/data/run.ts. Facts are those of docs/trace.schema.json, and a
 // position is a place in their list. Changes are merge patches (RFC 7396): to show a position, the
 // page applies the patches up to it.
 #pragma once

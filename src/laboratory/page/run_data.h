@@ -1,4 +1,4 @@
-// The data of one run in a page. ui/run.ts reads it, and describes each field.
+// The data of one run in a page. ui/data/run.ts reads it, and describes each field.
 //
 // Recording fills it for a simulated run, and autograder/ for the run of a foreign program.
 #pragma once

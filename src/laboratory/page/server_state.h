@@ -11,7 +11,7 @@ namespace raft::page {
 
 using Json = nlohmann::ordered_json;
 
-// All but log and state machine. `ui/run.ts` names the fields.
+// All but log and state machine. `ui/data/run.ts` names the fields.
 Json stateOf(const sim::World& world, ServerId id, const trace::Names& names);
 
 Json entryOf(const Entry& entry, const trace::Names& names);

@@ -11,7 +11,8 @@ namespace {
 
 using trace::Fact;
 
-// The colours of term 0 and of terms 1 to 8, then again. The page has the same (ui/frame.css).
+// The colours of term 0 and of terms 1 to 8, then again. The page has the same
+// (ui/drawing/frame.css).
 constexpr const char* termColours[] = {"#5C6673", "#005BB0", "#945800", "#00703A", "#B01E78",
                                        "#626B00", "#7326D9", "#006B7A", "#6B3A2E"};
 

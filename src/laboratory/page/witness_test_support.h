@@ -17,7 +17,7 @@ struct Witnessed {
   std::string text;  // what Recording::finish() gave
   std::size_t facts = 0;
   // By place: every server after that fact, with its whole log and state machine. Fields are those
-  // of ui/run.ts, without timerSet.
+  // of ui/data/run.ts, without timerSet.
   std::map<std::size_t, Json> states = {};
 };
 

@@ -10,7 +10,8 @@
 namespace raft::torment {
 namespace {
 
-// The colours are those of the lab (page/ui/frame.css). The two latencies also differ in width.
+// The colours are those of the lab (page/ui/drawing/frame.css). The two latencies also differ in
+// width.
 constexpr std::string_view chartPageHead = R"(<!doctype html>
 <html lang="en">
 <head>

@@ -1,4 +1,4 @@
-// The servers and the network of a program's run, as the page shows them (page/ui/run.ts).
+// The servers and the network of a program's run, as the page shows them (page/ui/data/run.ts).
 #pragma once
 #include <cstddef>
 #include <cstdint>

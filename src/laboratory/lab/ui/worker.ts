@@ -1,5 +1,5 @@
 // Runs the core outside of the page's thread, so that the page never stops. The first message is
-// the module. Each later one is a request with one reply, for page/ui/core.ts.
+// the module. Each later one is a request with one reply, for page/ui/data/core.ts.
 import { eventsOf } from "./events";
 import { Core } from "./module";
 import { type Step, write } from "./steps";

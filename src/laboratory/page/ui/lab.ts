@@ -1,17 +1,17 @@
 // The lab: a page that runs scenarios itself, with the same core as the terminal.
-import type { Ask } from "./ask";
-import { Core, type Titled } from "./core";
-import { findingsOf } from "./findings";
-import { freeSpeed, isFreePlay } from "./free-play";
-import type { Landing } from "./landing";
+import { Core, type Titled } from "./data/core";
+import type { Landing } from "./data/landing";
+import { damaged } from "./data/open";
+import { dataIn, Unreadable } from "./data/packed";
+import type { Run } from "./data/run";
+import { Session } from "./editing/session";
+import { Tools } from "./editing/tools";
+import { freeSpeed, isFreePlay } from "./lessons/free-play";
+import type { Ask } from "./panels/ask";
+import { findingsOf } from "./panels/findings";
 import { Library } from "./library";
-import { damaged } from "./open";
-import { dataIn, Unreadable } from "./packed";
 import { showRun } from "./page";
-import type { Run } from "./run";
-import { Session } from "./session";
 import { enter } from "./stage";
-import { Tools } from "./tools";
 
 /** The contents of the file beside the core. */
 interface Shelf {

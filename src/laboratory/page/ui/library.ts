@@ -1,21 +1,21 @@
 // The scenarios of a lab: those of the page, with its lessons, and those from links and files. The
 // session plays them. This class adds their lessons, links and buttons to the page.
-import { Course, listOf } from "./course";
-import type { File as Scenario, Titled } from "./core";
-import { el } from "./dom";
-import { freePlay, isFreePlay, sizes } from "./free-play";
-import { plainHeader } from "./header";
-import { isText } from "./keys";
-import { lessonLink, linkTo, packedLink } from "./lab-link";
-import { LessonPanel } from "./lesson";
-import { openedFrom, partingOf, type Recorded } from "./open-file";
-import { Unreadable } from "./packed";
+import { plainHeader } from "./controls/header";
+import { isText } from "./controls/keys";
+import type { File as Scenario, Titled } from "./data/core";
+import { Unreadable } from "./data/packed";
+import type { Run } from "./data/run";
+import { el } from "./drawing/dom";
+import { lessonLink, linkTo, packedLink } from "./editing/lab-link";
+import { openedFrom, partingOf, type Recorded } from "./editing/open-file";
+import type { Session } from "./editing/session";
+import { Visits } from "./editing/visits";
+import { Course, listOf } from "./lessons/course";
+import { freePlay, isFreePlay, sizes } from "./lessons/free-play";
+import { LessonPanel } from "./lessons/lesson";
+import { isLesson } from "./lessons/task";
+import { welcome } from "./lessons/welcome";
 import type { Surroundings } from "./page";
-import type { Run } from "./run";
-import type { Session } from "./session";
-import { isLesson } from "./task";
-import { Visits } from "./visits";
-import { welcome } from "./welcome";
 
 export interface Host {
   showOnly(elements: HTMLElement[]): void;

@@ -1,8 +1,8 @@
 // A replay: opens the runs that the page carries, and shows the one that the address names.
-import { el } from "./dom";
-import { linkTo, packedLink } from "./lab-link";
-import { read, type Spot, write } from "./link";
-import { open } from "./open";
+import { read, type Spot, write } from "./data/link";
+import { open } from "./data/open";
+import { el } from "./drawing/dom";
+import { linkTo, packedLink } from "./editing/lab-link";
 import { showRun } from "./page";
 import { enter } from "./stage";
 

@@ -1,8 +1,8 @@
 // Shows one run at a time, with a line for short messages. Both entries begin here: main.ts shows
 // the runs in the file, and lab.ts runs scenarios itself.
-import { arrange, el, text } from "./dom";
-import { followTheme } from "./header";
-import { Unreadable } from "./packed";
+import { followTheme } from "./controls/header";
+import { Unreadable } from "./data/packed";
+import { arrange, el, text } from "./drawing/dom";
 import type { Shown } from "./page";
 
 export class Stage {

@@ -1,8 +1,8 @@
 // The first script of the lab: unpacks the page's style and its own script, and puts them to work.
 // The content security policy names them by their hashes, so no other text can take their place.
-import { el } from "./dom";
-import { damaged } from "./open";
-import { dataIn, Unreadable } from "./packed";
+import { damaged } from "./data/open";
+import { dataIn, Unreadable } from "./data/packed";
+import { el } from "./drawing/dom";
 
 async function start(): Promise<void> {
   const [style, page] = await Promise.all([dataIn("style").text(), dataIn("page").text()]);

@@ -1,4 +1,4 @@
-// Comments that look like a task, but that the page does not take as one (page/ui/task.ts).
+// Comments that look like a task, but that the page does not take as one (page/ui/lessons/task.ts).
 #include <algorithm>
 
 #include "scenario/language/task.h"
