@@ -76,12 +76,6 @@ Spelled partsOf(std::string_view text) {
   return parts;
 }
 
-std::string inLowerCase(std::string_view word) {
-  std::string out(word);
-  for (char& c : out) c = 'A' <= c && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return out;
-}
-
 // Long multiplication, which is exact for any number of digits. Requires a factor of at most 2^60.
 Amount fractionTimes(std::string_view digits, std::uint64_t factor) {
   Amount out;
@@ -114,7 +108,7 @@ ParsedAmount parseAmount(const Measure& measure, std::string_view text) {
   if (parts.whole.empty() && parts.fraction.empty()) {
     return bad(Spelling, "is no number", measure.expected);
   }
-  const std::optional<std::uint64_t> factor = measure.factorOf(inLowerCase(parts.unit));
+  const std::optional<std::uint64_t> factor = measure.factorOf(lowered(parts.unit));
   if (!factor && !parts.unit.empty()) {
     return bad(Spelling, "ends in " + quoted(parts.unit), measure.expected);
   }

@@ -4,6 +4,7 @@
 #include <array>
 #include <charconv>
 #include <initializer_list>
+#include <span>
 #include <utility>
 
 namespace raft::text {
@@ -30,26 +31,17 @@ std::size_t distance(std::string_view a, std::string_view b) {
 }
 
 std::string list(const std::vector<std::string>& words, std::string_view last) {
-  std::string out;
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    if (i != 0) out += i + 1 == words.size() ? std::string(last) : ", ";
-    out += words[i];
-  }
-  return out;
+  if (words.size() < 2) return joined(words, {});
+  return joined(std::span(words).first(words.size() - 1), ", ").append(last).append(words.back());
 }
 
 // Characters that look like a blank or like nothing, by their number: "A\u200b". In a name that is
 // copied from a page they are hard to find.
 std::string withInvisibleShown(std::string_view text) {
-  const auto isInvisible = [](std::uint32_t code) {
-    return code == 0xa0 || code == 0xad || (0x2000 <= code && code <= 0x200f) ||
-           (0x2028 <= code && code <= 0x202f) || (0x205f <= code && code <= 0x206f) ||
-           code == 0x3000 || code == 0xfeff;
-  };
   std::string out;
   while (!text.empty()) {
     const auto [character, code] = takeCharacter(text);
-    if (!isInvisible(code)) {
+    if (nameOfOddBlank(code).empty()) {
       out += character;
       continue;
     }
@@ -60,7 +52,7 @@ std::string withInvisibleShown(std::string_view text) {
 }
 
 bool isOneOf(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::ranges::find(words, word) != words.end();
+  return std::ranges::contains(words, word);
 }
 
 // Whether two words stay on one line: "10 ms", "term 2", "1^1 (no-op)", "A > B".
@@ -110,6 +102,62 @@ bool isUtf8(std::string_view bytes) {
     if (takeCharacter(bytes).code == Character::invalid) return false;
   }
   return true;
+}
+
+std::string_view nameOfOddBlank(std::uint32_t code) {
+  const auto isIn = [&](std::uint32_t first, std::uint32_t last) {
+    return first <= code && code <= last;
+  };
+  if (code == 0xa0 || code == 0x2007 || code == 0x202f) return "a no-break space";
+  if (isIn(0x2000, 0x200a) || code == 0x205f || code == 0x3000) return "a typographic space";
+  if (code == 0x85 || isIn(0x2028, 0x2029)) return "a line separator of Unicode";
+  if (code == 0xfeff) return "a byte order mark";
+  if (code == 0xad || isIn(0x200b, 0x200f) || isIn(0x202a, 0x202e) || isIn(0x2060, 0x206f)) {
+    return "an invisible character";
+  }
+  return {};
+}
+
+std::string_view withoutByteOrderMark(std::string_view file) {
+  constexpr std::string_view mark = "\ufeff";
+  while (file.starts_with(mark)) file.remove_prefix(mark.size());
+  return file;
+}
+
+std::string_view takeLine(std::string_view& text) {
+  const auto end = std::ranges::find_if(text, [](char c) { return c == '\r' || c == '\n'; });
+  const std::string_view line(text.begin(), end);
+  text.remove_prefix(line.size());
+  if (text.starts_with('\r')) text.remove_prefix(1);
+  if (text.starts_with('\n')) text.remove_prefix(1);
+  return line;
+}
+
+std::vector<std::string_view> linesOfFile(std::string_view file) {
+  std::vector<std::string_view> lines;
+  for (file = withoutByteOrderMark(file); !file.empty();) lines.push_back(takeLine(file));
+  return lines;
+}
+
+std::optional<ForeignByte> firstForeignByte(std::string_view file) {
+  file = withoutByteOrderMark(file);
+  for (std::uint32_t number = 1; !file.empty(); ++number) {
+    const std::string_view line = takeLine(file);
+    for (std::string_view rest = line; !rest.empty();) {
+      const auto [bytes, code] = takeCharacter(rest);
+      if (code != Character::invalid && code != 0) continue;
+      return ForeignByte{
+          number, static_cast<std::uint32_t>(line.size() - rest.size()),
+          "the byte 0x" + hex(bytes) + " is not text in UTF-8: save the file as UTF-8"};
+    }
+  }
+  return std::nullopt;
+}
+
+std::string lowered(std::string_view text) {
+  std::string out(text);
+  std::ranges::transform(out, out.begin(), lower);
+  return out;
 }
 
 std::string hex(std::string_view bytes) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace raft::text {
@@ -18,6 +19,27 @@ struct Character {
 // Takes the first character off a text that is not empty.
 Character takeCharacter(std::string_view& text);
 bool isUtf8(std::string_view bytes);
+// "a no-break space", and so on, for a character that looks like a blank or like nothing. Editors
+// and web pages put them into texts. Empty for all other characters.
+std::string_view nameOfOddBlank(std::uint32_t code);
+
+// Files that were joined or saved again may have several marks.
+std::string_view withoutByteOrderMark(std::string_view file);
+// Takes the first line off a text, and returns it without its end: LF, CR LF or CR.
+std::string_view takeLine(std::string_view& text);
+// The lines of a file, without their ends and without a byte order mark.
+std::vector<std::string_view> linesOfFile(std::string_view file);
+
+// A byte that no text in UTF-8 has: an invalid one, or a zero, of which UTF-16 has many.
+struct ForeignByte {
+  std::uint32_t line;    // from 1
+  std::uint32_t column;  // from 1, in bytes
+  std::string sentence;  // "the byte 0xe9 is not text in UTF-8: save the file as UTF-8"
+};
+std::optional<ForeignByte> firstForeignByte(std::string_view file);
+
+// The text with its letters of ASCII in lower case.
+std::string lowered(std::string_view text);
 
 // Two digits for each byte: "00ff".
 std::string hex(std::string_view bytes);
@@ -50,6 +72,13 @@ std::string wrapped(std::string_view text, std::uint32_t width, std::uint32_t in
 
 // "1 key", "3 keys". `many` defaults to `one` + "s".
 std::string counted(std::uint64_t count, std::string_view one, std::string_view many = {});
+// The texts of a range, with `separator` between them.
+std::string joined(auto&& texts, std::string_view separator) {
+  std::string out;
+  std::string_view before;
+  for (const auto& each : texts) out.append(std::exchange(before, separator)).append(each);
+  return out;
+}
 // "a", "a or b", "a, b or c".
 std::string orList(const std::vector<std::string>& words);
 // The same with "and".

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <format>
 #include <list>
 #include <thread>
 
@@ -119,7 +120,7 @@ std::optional<std::string> readsRealClock(Program& program, const Traits& traits
   std::this_thread::sleep_for(pause);
   if (std::ranges::all_of(waiting,
                           [&](LoneServer& each) { return each.actsAtFirstWake(timeout); })) {
-    return fmt::format(
+    return std::format(
         "The program reads the real clock. A server does nothing when `now` advances by {}, "
         "but acts as soon as it is woken after {} of real time.",
         spanText(traits.timeout * 10), spanText(pause));

@@ -1,6 +1,7 @@
 // What a Cluster measures of its servers, and the limits at which it cannot go on.
 #include <algorithm>
 #include <filesystem>
+#include <format>
 
 #include "autograder/cluster.h"
 #include "autograder/diagnosis.h"
@@ -56,13 +57,13 @@ std::optional<ProcessError> Cluster::checkFloodLimits(Time now, Step& step) {
     printedBytes_ += sizeof(std::string) + line.size();
   if (printedBytes_ > maxPrintedBytesPerRun) step.answer.printed = {};
   if (messagesInWindow_ > maxMessagesPerTimeout) {
-    return ProcessError{.sentence = fmt::format(
+    return ProcessError{.sentence = std::format(
                             "floods the network: the servers sent more than {} messages within {}",
                             maxMessagesPerTimeout, spanText(traits_.timeout))};
   }
   if (recordBytes_ <= maxRecordBytes) return {};
   return ProcessError{
-      .sentence = fmt::format("floods the grader: the record of one run needs more than {} MB",
+      .sentence = std::format("floods the grader: the record of one run needs more than {} MB",
                               maxRecordBytes / 1'000'000)};
 }
 
@@ -82,7 +83,7 @@ void Cluster::checkEndlessExchange(const Step& step) {
 
 void Cluster::failWithProcessError(Time now, ServerId server, ProcessError processError) {
   Finding finding = findingOf(rule::protocol, now, {server},
-                              fmt::format("{} {}.", server, processError.sentence), "");
+                              std::format("{} {}.", server, processError.sentence), "");
   finding.stderrTail = std::move(processError.stderrTail);
   processError_ = processError.kind;
   fail(std::move(finding));
@@ -97,7 +98,7 @@ void Cluster::failWithUnknownSnapshot(Time now, ServerId server) {
   }
   fail(findingOf(
       rule::snapshot, now, {server},
-      fmt::format("{} has a snapshot that ends with entry {} of term {}, but no log has "
+      std::format("{} has a snapshot that ends with entry {} of term {}, but no log has "
                   "had such an entry.",
                   server, told.snapshotIndex.value_or(0), told.snapshotTerm.value_or(0)),
       "`snapshotIndex` is the number of entries that a snapshot covers, and `snapshotTerm` "

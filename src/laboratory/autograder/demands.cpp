@@ -1,6 +1,7 @@
 // What a test may demand of a connected majority on a good network. liveness.cpp has the demands
 // for a leader and for a command.
 #include <algorithm>
+#include <format>
 #include <ranges>
 
 #include "autograder/diagnosis.h"
@@ -135,7 +136,7 @@ std::optional<Finding> Trial::awaitLastCommand(const ServerSet& group) {
     const ServerId one = *behind.begin();
     const ServerId other = behind.contains(leader) ? cluster_.firstToApply() : leader;
     return findingOf(rule::lastCommand, now_, {one, leader},
-                     fmt::format("{} applied the last command, {}, but {} did not, in {} on a good "
+                     std::format("{} applied the last command, {}, but {} did not, in {} on a good "
                                  "network.",
                                  other, command, one, span),
                      adviceOnSnapshot({cluster_, group, begin, now_}, one, leader)
@@ -145,7 +146,7 @@ std::optional<Finding> Trial::awaitLastCommand(const ServerSet& group) {
   propose(leader);
   if (!runUntil(timeouts(2), [&] { return cluster_.requests().isApplied(id); })) return {};
   return findingOf(rule::lastCommand, now_, {leader},
-                   fmt::format("Nobody applied {} in {} on a good network, until a further command "
+                   std::format("Nobody applied {} in {} on a good network, until a further command "
                                "came.",
                                command, span),
                    "A leader commits and applies an entry as soon as a majority has it.");
@@ -159,9 +160,9 @@ std::optional<Finding> Trial::awaitFewMessages(const ServerSet& group) {
   if (first.messages > 2 * maxCalmMessages * followers) {
     return findingOf(
         rule::in("§5.2", rule::traffic), now_, {},
-        fmt::format("The servers sent {} messages in {}, for one command.", first.messages,
+        std::format("The servers sent {} messages in {}, for one command.", first.messages,
                     spanText(timeouts(2))),
-        fmt::format("With a heartbeat every {}, and its response, about {} are enough.",
+        std::format("With a heartbeat every {}, and its response, about {} are enough.",
                     spanText(ms(50)), 26 * followers));
   }
   for (std::uint32_t i = 0; i < moreCommands; i += 2) {
@@ -173,7 +174,7 @@ std::optional<Finding> Trial::awaitFewMessages(const ServerSet& group) {
   if (first.bytes == 0 || later.bytes <= maxCalmBytesGrowth * first.bytes) return {};
   return findingOf(
       rule::traffic, now_, {},
-      fmt::format("The messages for one command had {} bytes at first, and {} after {} "
+      std::format("The messages for one command had {} bytes at first, and {} after {} "
                   "further commands.",
                   first.bytes, later.bytes, moreCommands),
       "They need not grow with the log. Figure 2 sends only the \"log entries starting "
@@ -192,9 +193,9 @@ std::optional<Finding> Trial::awaitSmallStore(const ServerSet& group) {
   const ServerId server = *large().begin();
   return findingOf(
       rule::size, now_, {server},
-      fmt::format("{} stores {} bytes after {} commands, which it has applied.", server,
+      std::format("{} stores {} bytes after {} commands, which it has applied.", server,
                   cluster_.storedGrowth(server), record().commands.size()),
-      fmt::format("The limit is {} bytes. Each server takes a snapshot after {} entries "
+      std::format("The limit is {} bytes. Each server takes a snapshot after {} entries "
                   "at the latest, and stores only that and the entries after it.",
                   maxStoredGrowth, maxEntriesBetweenSnapshots));
 }
@@ -218,7 +219,7 @@ std::optional<Finding> Trial::awaitAnswers(const ServerSet& group) {
   };
   const auto say = [&](const std::string& what, Advice advice) {
     return findingOf(rule::answers, now_, {likelyLeader(group)},
-                     fmt::format("{} got no reply in {} on a good network.", what,
+                     std::format("{} got no reply in {} on a good network.", what,
                                  spanText(timeouts(timeoutsToApply))),
                      std::move(advice));
   };
@@ -242,7 +243,7 @@ std::optional<Finding> Trial::awaitAnswers(const ServerSet& group) {
     return gets(firstReadId + record().reads.size() - 1, 0);
   };
   if (awaitReply(group, reads)) return {};
-  return say(fmt::format("A read of {}", keyOf(command)),
+  return say(std::format("A read of {}", keyOf(command)),
              "A leader replies to a read with its `id` and the key's `value`.");
 }
 

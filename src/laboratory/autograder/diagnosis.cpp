@@ -2,6 +2,7 @@
 #include "autograder/diagnosis.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 
 #include "autograder/story/phrases.h"
@@ -33,20 +34,20 @@ Finding whyDisrupted(const Stall& stall, const Seen& election, ServerId leader) 
       election.time - std::max(stall.begin, heard.empty() ? Time() : heard.back().time);
   if (const std::optional<Advice> advice = adviceOnSnapshot(stall, server, leader)) {
     return noLeader(stall, {server, leader},
-                    fmt::format("{} started an election while {} led, although nothing failed.",
+                    std::format("{} started an election while {} led, although nothing failed.",
                                 server, leader),
                     {advice->text + " A snapshot restarts the election timer, like a heartbeat.",
                      advice->place});
   }
   if (heard.empty() || silence >= stall.record().timeout / 3) {
     return findingOf(rule::in("§5.6", rule::aLeader), stall.now, {server, leader},
-                     fmt::format("{} heard nothing from leader {} for {}, although nothing failed.",
+                     std::format("{} heard nothing from leader {} for {}, although nothing failed.",
                                  server, leader, spanText(silence)),
                      "A leader sends heartbeats to all others, again and again: several within "
                      "the shortest election timeout.");
   }
   const std::string sentence =
-      fmt::format("{} started an election {} after it heard from its leader {}.", server,
+      std::format("{} started an election {} after it heard from its leader {}.", server,
                   spanText(silence), leader);
   if (election.before().role == RoleName::Candidate) {
     return noLeader(stall, {server, leader}, sentence + " It was still a candidate.",
@@ -77,12 +78,12 @@ std::optional<Finding> whyDeposed(const Stall& stall, const Steps& steps) {
   if (latest->before().role != RoleName::Leader) return whyDisrupted(stall, *latest, leaders[term]);
   if (startsElection(*latest->step)) {
     return noLeader(stall, {server},
-                    fmt::format("{} led term {}, and started a new election itself.", server, term),
+                    std::format("{} led term {}, and started a new election itself.", server, term),
                     "A leader has no election timeout. It leads until it sees a newer term.");
   }
   return noLeader(
       stall, {server},
-      fmt::format("{} stepped down within its term {}, although nothing failed.", server, term),
+      std::format("{} stepped down within its term {}, although nothing failed.", server, term),
       "A leader leads until it sees a term that is newer than its own.");
 }
 
@@ -97,13 +98,13 @@ Finding whyNoLeaderStays(const Stall& stall, const Steps& steps) {
     const Seen& last = deaf.back();
     return findingOf(
         rule::in("§5.1", rule::aLeader), stall.now, {last.server, last.sender},
-        fmt::format("{} still leads term {}, although it got a message from {} in term {}.",
+        std::format("{} still leads term {}, although it got a message from {} in term {}.",
                     last.server, last.term(), last.sender, last.sending->after.term.value_or(0)),
         "A server that sees a newer term becomes a follower.");
   }
   if (leaders.size() > 1) {
     return findingOf(rule::in("§5.1", rule::aLeader), stall.now, leaders,
-                     fmt::format("{} still say that they lead, after {} on a good network.",
+                     std::format("{} still say that they lead, after {} on a good network.",
                                  namesOf(leaders), spanText(stall.span())),
                      "A leader sends heartbeats to all others, and a server that sees a newer "
                      "term becomes a follower.");
@@ -151,15 +152,15 @@ std::optional<Finding> whyIdle(const Stall& stall, ServerId server) {
   const ReportedState& state = stall.cluster.state(server);
   if (state.role == RoleName::Candidate) {
     return noLeader(stall, {server},
-                    fmt::format("{} has been a candidate in term {} for {}.", server,
+                    std::format("{} has been a candidate in term {} for {}.", server,
                                 state.term.value_or(0), span),
                     "After each timeout, a candidate starts a new election in a new term.");
   }
   const bool hasLed = change && change->before().role == RoleName::Leader;
   const std::string sentence =
-      hasLed ? fmt::format("{} stepped down at {}, and never stood for election again.", server,
+      hasLed ? std::format("{} stepped down at {}, and never stood for election again.", server,
                            story::timeText(change->time))
-             : fmt::format("{} neither stood for election nor voted in {}.", server, span);
+             : std::format("{} neither stood for election nor voted in {}.", server, span);
   const std::optional<Time> wake = own.back().step->wake;
   if (wake && *wake - stall.now > stall.record().timeout * timeoutsOfIdleness) {
     return noLeader(stall, {server}, sentence + " Nobody leads, and it has no timer that is due.",
@@ -181,7 +182,7 @@ std::optional<Finding> whyVoteIsKept(const Stall& stall, const Steps& steps) {
   if (kept.empty()) return {};
   const Seen& last = kept.back();
   return noLeader(stall, {last.server, last.sender},
-                  fmt::format("{} still has its vote of term {} in term {}, and nobody wins.",
+                  std::format("{} still has its vote of term {} in term {}, and nobody wins.",
                               last.server, last.before().term.value_or(0), last.term()),
                   "A new term begins without a vote.");
 }
@@ -202,13 +203,13 @@ std::optional<Finding> whyUncounted(const Stall& stall, const Steps& steps) {
   const Seen& last = wins.back();
   if (last.rpc && last.rpc->kind == Rpc::Kind::VoteResponse && !last.rpc->accepted) {
     return noLeader(stall, {last.server, last.sender},
-                    fmt::format("{} voted for {} in term {}, but its answer is a refusal.",
+                    std::format("{} voted for {} in term {}, but its answer is a refusal.",
                                 last.sender, last.server, last.term()),
                     "The answer to a candidate says `voteGranted` if it gets the vote.");
   }
   const ServerSet& all = voters[{last.term(), last.server}];
   return noLeader(stall, {last.server, last.sender},
-                  fmt::format("{} voted for {} in term {}: {} of {}. Their answers arrived, but {} "
+                  std::format("{} voted for {} in term {}: {} of {}. Their answers arrived, but {} "
                               "did not become leader.",
                               namesOf(all), last.server, last.term(), all.size(),
                               stall.record().servers, last.server),
@@ -225,7 +226,7 @@ std::optional<Finding> whyTermIsOld(const Stall& stall, const Steps& steps) {
   const Seen& last = deaf.back();
   return findingOf(
       rule::in("§5.1", rule::aLeader), stall.now, {last.server, last.sender},
-      fmt::format("{} answered {}, a candidate in term {}, and stayed in term {}.", last.server,
+      std::format("{} answered {}, a candidate in term {}, and stayed in term {}.", last.server,
                   last.sender, last.sending->after.term.value_or(0), last.term()),
       "A server that sees a newer term adopts it, and becomes a follower.");
 }
@@ -239,7 +240,7 @@ std::optional<Finding> whyNoCandidate(const Stall& stall, const Steps& steps) {
   if (raised.size() < 5) return {};
   const Seen& last = raised.back();
   return noLeader(stall, {last.server},
-                  fmt::format("Nobody became a candidate in {}. {} was woken and moved to term {}, "
+                  std::format("Nobody became a candidate in {}. {} was woken and moved to term {}, "
                               "but says that it is a follower.",
                               spanText(stall.span()), last.server, last.term()),
                   "A server that starts an election becomes a candidate.");
@@ -259,7 +260,7 @@ Finding whyNoCandidateWins(const Stall& stall, const Steps& steps) {
   if (finding) return *std::move(finding);
   const std::size_t elections = electionsIn(stall.record(), steps).size();
   return noLeader(stall, {},
-                  fmt::format("The servers started {} in {}, and nobody won.",
+                  std::format("The servers started {} in {}, and nobody won.",
                               text::counted(elections, "election"), spanText(stall.span())),
                   "A server votes for the first candidate of a term, and a candidate with the "
                   "votes of a majority leads.");
@@ -283,10 +284,10 @@ std::optional<Finding> whyRefused(const Stall& stall, const Rule& broken) {
   const Terms& own = *last.after().log;
   const Terms& theirs = *last.sending->after.log;
   const std::string sentence =
-      fmt::format("{} had not voted in term {}, and did not vote for {}. ", last.server,
+      std::format("{} had not voted in term {}, and did not vote for {}. ", last.server,
                   last.term(), last.sender) +
       (own == theirs ? "Their logs are equal."
-                     : fmt::format("Its log {}, and that of {} {}.", endText(own), last.sender,
+                     : std::format("Its log {}, and that of {} {}.", endText(own), last.sender,
                                    endText(theirs)));
   if (!last.rpc) {  // the mistake may be on either side
     return say(

@@ -1,5 +1,6 @@
 // The causes of a stall that show in logs, commits and applied commands.
 #include <algorithm>
+#include <format>
 #include <set>
 
 #include "autograder/diagnosis.h"
@@ -38,10 +39,10 @@ std::optional<Finding> whyNotOffered(const Stall& stall, const ServerSet& behind
   const auto& [server, applied] = *shown;
   return noProgress(
       stall, {server},
-      fmt::format("{} applied {} at index {}, which nobody offered.", server,
+      std::format("{} applied {} at index {}, which nobody offered.", server,
                   applied.command.empty() ? "no `command`" : story::excerpt(applied.command, 80),
                   applied.index),
-      fmt::format("Apply the command itself: the string that the client offered, such as \"{}\".",
+      std::format("Apply the command itself: the string that the client offered, such as \"{}\".",
                   story::excerpt(offered.back(), 40)));
 }
 
@@ -100,7 +101,7 @@ std::optional<Finding> whyLacking(const Stall& stall, ServerId leader, const Ser
     // The latest may be in flight.
     if (lacks <= fewEntries && !adviceOnSnapshot(stall, id, leader)) continue;
     return noProgress(stall, {id, leader},
-                      fmt::format("{} is still {} behind after {} on a good network.", id,
+                      std::format("{} is still {} behind after {} on a good network.", id,
                                   entriesOrNone(lacks), spanText(stall.span())),
                       adviceOnLacking(stall, id, leader));
   }
@@ -146,7 +147,7 @@ Finding whyLeaderIsBehind(const Stall& stall, ServerId leader) {
   }
   return noProgress(
       stall, {},
-      fmt::format("{} leads, but applied no new command in {}.", leader, spanText(stall.span())),
+      std::format("{} leads, but applied no new command in {}.", leader, spanText(stall.span())),
       adviceOnLeader(stall, leader));
 }
 
@@ -155,7 +156,7 @@ Finding whyOthersAreBehind(const Stall& stall, ServerId ahead, const ServerSet& 
   if (std::optional<Finding> finding = whyLacking(stall, ahead, behind)) return *finding;
   const std::string& command = stall.record().commands[stall.cluster.newestApplied(ahead) - 1];
   const std::string sentence =
-      fmt::format("{} applied {}, but {} applied no new command in {} on a good network.", ahead,
+      std::format("{} applied {}, but {} applied no new command in {} on a good network.", ahead,
                   command, namesOf(behind), spanText(stall.span()));
   const ServerId one = behind.last();
   const ReportedState& state = stall.cluster.state(one);
@@ -163,11 +164,11 @@ Finding whyOthersAreBehind(const Stall& stall, ServerId ahead, const ServerSet& 
     return noProgress(stall, behind | ServerSet{ahead}, sentence + more, std::move(advice));
   };
   if (hasCommittedNew(stall, one)) {
-    return say(fmt::format(" {} has committed new entries.", one),
+    return say(std::format(" {} has committed new entries.", one),
                "Each server applies the entries that are committed, also a follower.");
   }
   if (state.log && state.committed) {
-    return say(fmt::format(" {} has {}, and has committed {}.", one,
+    return say(std::format(" {} has {}, and has committed {}.", one,
                            entriesOrNone(state.log->size()), entriesOrNone(*state.committed)),
                "The leader tells the followers what is committed (`leaderCommit`), and they "
                "commit it, too.");
@@ -211,12 +212,12 @@ std::optional<Advice> adviceOnSnapshot(const Stall& stall, ServerId follower, Se
   if (common >= covered) {
     if (!getsSnapshots || common == theirs.log->size()) return {};
     return Advice(
-        fmt::format("{} has all that the snapshot of {} covers, and still gets snapshots. A "
+        std::format("{} has all that the snapshot of {} covers, and still gets snapshots. A "
                     "follower answers each one, also a repeated one, and the leader continues with "
                     "the entries after it.",
                     follower, leader));
   }
-  const std::string lacks = fmt::format("{} lacks entry {}, which the snapshot of {} covers. ",
+  const std::string lacks = std::format("{} lacks entry {}, which the snapshot of {} covers. ",
                                         follower, common + 1, leader);
   const auto installs = [](const Seen& each) {
     return each.before().snapshotIndex != each.after().snapshotIndex;
@@ -238,7 +239,7 @@ Finding whyEndless(const Cluster& cluster, const Message& last) {
                     {last.from, last.to},
                     last.sent - std::min(record.timeout, last.sent.sinceOrigin()),
                     last.sent};
-  std::string sentence = fmt::format(
+  std::string sentence = std::format(
       "{} answer each other without end: {} messages in a row changed nothing, and the servers "
       "sent {} of this kind within {}.",
       namesOf(stall.group), last.idleHops, stormMessages, spanText(record.timeout));
@@ -250,7 +251,7 @@ Finding whyEndless(const Cluster& cluster, const Message& last) {
     const Steps led = stepsOf(record, leaders, stall.begin);  // later entries may be in flight
     const std::shared_ptr<const Terms> theirs = led.empty() ? nullptr : led.front().before().log;
     if (own && theirs && commonLength(*own, *theirs) < theirs->size()) {
-      sentence += fmt::format(" {} stays behind.", follower);
+      sentence += std::format(" {} stays behind.", follower);
       advice = adviceOnLacking(stall, follower, leaders.last());
     }
   }
@@ -278,7 +279,7 @@ Finding whyNoProgress(const Stall& stall, std::uint64_t earlier) {
   if (cluster.state(stall.group.last()).role) return whyNoLeader(stall);
   if (std::optional<Finding> finding = whyNoExchange(stall)) return *finding;
   return noProgress(stall, stall.group,
-                    fmt::format("{} are a connected majority, but applied no new command in {}.",
+                    std::format("{} are a connected majority, but applied no new command in {}.",
                                 namesOf(stall.group), spanText(stall.span())),
                     "A majority elects a leader, which commits and applies commands. Tell your "
                     "`state` in `done`, and the grader can say more.");

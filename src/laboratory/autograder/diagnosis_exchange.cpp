@@ -1,5 +1,6 @@
 // The causes of a stall that show without any state: timers, and messages that get no answer.
 #include <algorithm>
+#include <format>
 #include <set>
 
 #include "autograder/diagnosis.h"
@@ -17,13 +18,13 @@ bool tellsRoles(const Stall& stall) {
 }
 
 std::string timeoutsText(const Record& record) {
-  return fmt::format("The grader expects election timeouts of up to {}.", spanText(record.timeout));
+  return std::format("The grader expects election timeouts of up to {}.", spanText(record.timeout));
 }
 
 // For a run in which nobody has sent anything, or started an election.
 Finding whySilent(const Stall& stall, const Steps& steps) {
   const std::string sentence =
-      fmt::format("Nobody {} in {}.", tellsRoles(stall) ? "became a candidate" : "sent a message",
+      std::format("Nobody {} in {}.", tellsRoles(stall) ? "became a candidate" : "sent a message",
                   spanText(stall.span()));
   const auto say = [&](const std::string& more, Advice advice) {
     return findingOf(rule::aLeader, stall.now, {}, sentence + more, std::move(advice));
@@ -33,15 +34,15 @@ Finding whySilent(const Stall& stall, const Steps& steps) {
     return each.server == first.server && each.step->cause == Step::Cause::Time;
   });
   if (!woken.empty()) {
-    return say(fmt::format(" {} was woken {}.", first.server,
-                           woken.size() == 1 ? "once" : fmt::format("{} times", woken.size())),
+    return say(std::format(" {} was woken {}.", first.server,
+                           woken.size() == 1 ? "once" : std::format("{} times", woken.size())),
                "A follower starts an election when its election timeout has passed.");
   }
   const Duration wait = first.step->wake.value_or(first.time) - first.time;
   if (wait == wakeWithoutTimer || first.step->wake >= Time(maxWake)) {
     return say("", "Set an election timer when the server starts (§5.2).");
   }
-  return say(fmt::format(" {} asks to be woken only after {}.", first.server, spanText(wait)),
+  return say(std::format(" {} asks to be woken only after {}.", first.server, spanText(wait)),
              "Times are milliseconds. " + timeoutsText(stall.record()));
 }
 
@@ -54,7 +55,7 @@ std::optional<Finding> whyHasty(const Stall& stall, const Steps& elections) {
   const Duration span = own.back().time - own.front().time;
   const Duration gap = span / (std::ssize(own) - 1);
   if (gap > record.timeout / 15) return {};
-  const std::string sentence = fmt::format(
+  const std::string sentence = std::format(
       "{} {} {} times in {}: about every {}. An answer needs longer, or is soon out of date.",
       server, tellsRoles(stall) ? "started an election" : "sent to all others", own.size(),
       spanText(span), spanText(gap));
@@ -89,7 +90,7 @@ std::optional<Finding> whyTogether(const Stall& stall, const Steps& elections) {
     return {};
   return findingOf(
       rule::aLeader, stall.now, {},
-      fmt::format("{} servers {} together, {} times.", areAll ? "All" : "Most",
+      std::format("{} servers {} together, {} times.", areAll ? "All" : "Most",
                   tellsRoles(stall) ? "became candidates" : "timed out and sent to all", times),
       "Draw each election timeout at random, again for each election, and with other numbers on "
       "each server.");
@@ -122,7 +123,7 @@ std::optional<Finding> whyUnanswered(const Stall& stall, const Steps& steps) {
     const bool isToItself = last.receivers == ServerSet{last.server};
     return findingOf(
         rule::aLeader, stall.now, {last.server, last.sender},
-        fmt::format("{} got a message from {}, and then sent only to {}. That happened {} times.",
+        std::format("{} got a message from {}, and then sent only to {}. That happened {} times.",
                     last.server, last.sender, isToItself ? "itself" : namesOf(last.receivers),
                     astray.size()),
         "An answer goes to the sender of the request.");
@@ -130,7 +131,7 @@ std::optional<Finding> whyUnanswered(const Stall& stall, const Steps& steps) {
   if (requests.empty() || hasAnswered(stall.record())) return {};
   const Seen& last = requests.back();
   return findingOf(rule::aLeader, stall.now, {last.server, last.sender},
-                   fmt::format("No server ever answers a message: {} arrived in {}.",
+                   std::format("No server ever answers a message: {} arrived in {}.",
                                requests.size(), spanText(stall.span())),
                    "A server that gets a request for its vote decides, and sends its answer to "
                    "the candidate.");
@@ -140,11 +141,11 @@ std::optional<Finding> whyUnanswered(const Stall& stall, const Steps& steps) {
 
 std::string strayHeartbeatText(const Record& record, const Seen& stray) {
   const SendLine& line = record.lineOf(record.messages[stray.step->sent.back()]);
-  return fmt::format("{} does not lead, but sent {} to {} at {}, as a {}{}.", stray.server,
+  return std::format("{} does not lead, but sent {} to {} at {}, as a {}{}.", stray.server,
                      story::labelOf(line).name, namesOf(stray.receivers),
                      story::timeText(stray.time),
                      story::roleText(stray.after().role.value_or(RoleName::Follower)),
-                     stray.after().term ? fmt::format(" in term {}", stray.term()) : "");
+                     stray.after().term ? std::format(" in term {}", stray.term()) : "");
 }
 
 std::optional<Finding> whyNoExchange(const Stall& stall) {
@@ -164,7 +165,7 @@ std::optional<Finding> whyNoExchange(const Stall& stall) {
     const auto sends = [](const Seen& each) { return !each.receivers.empty(); };
     return findingOf(
         rule::aLeader, stall.now, {},
-        fmt::format(
+        std::format(
             "The {} sent {} in {}.", tellsRoles(stall) ? "candidates" : "servers",
             std::ranges::any_of(steps, sends) ? "messages only to themselves" : "no message",
             spanText(stall.span())),

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <exception>
+#include <format>
 
 #include "autograder/cases/cases.h"
 #include "autograder/failures.h"
@@ -172,7 +173,7 @@ class Grader {
         });
     for (const Finding& note : record.notes) {
       if (!addNote(notes_, note)) continue;
-      report_.notes.push_back(fmt::format("{} {} (Test {}, seed {}; --strict shows the run.)",
+      report_.notes.push_back(std::format("{} {} (Test {}, seed {}; --strict shows the run.)",
                                           note.sentence, note.advice, played.script.test,
                                           record.seed));
     }
@@ -199,7 +200,7 @@ class Grader {
     if (report_.failure) addStrayHeartbeats(*report_.failure);
     if (!profile_.formatError.empty()) {
       report_.notes.push_back(
-          fmt::format("{}, so the messages are not the paper's. The program is graded at level {}.",
+          std::format("{}, so the messages are not the paper's. The program is graded at level {}.",
                       profile_.formatError, report_.level));
     }
     if (profile_.runsDiffer) {
@@ -240,7 +241,7 @@ class Grader {
 
   std::string whySkipped(const TestCase& test) const {
     if (!isAnnounced(test)) {
-      return fmt::format("The program does not announce `{}` in `ready`.", partOf(test.stage));
+      return std::format("The program does not announce `{}` in `ready`.", partOf(test.stage));
     }
     if (test.needs == TestCase::Needs::Roles && !profile_.reportsRoles) {
       return "It needs the `role` in `state`.";

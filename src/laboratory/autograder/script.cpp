@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 
 #include "autograder/limits.h"
 #include "autograder/record.h"
@@ -63,7 +64,7 @@ void setTornUnit(Value& crash, std::string_view one, std::string_view many) {
 void rejectUnknownKey(const scenario::Key& key, const std::vector<std::string>& known,
                       Mistakes& mistakes) {
   if (std::ranges::count(known, key.text) != 0) return;
-  mistakes.add(key.at, fmt::format("the grader cannot play {}{}", text::quoted(key.text),
+  mistakes.add(key.at, std::format("the grader cannot play {}{}", text::quoted(key.text),
                                    text::suggestion(key.text, known, text::orList(known))));
 }
 
@@ -126,12 +127,12 @@ void checkCluster(const scenario::Scenario& scenario, const Value& root, Mistake
   if (count > maxServers || scenario.names != emptyScript("", false, count, 1, {}).scenario.names) {
     const Value* servers = root.find("servers");
     mistakes.add(servers ? servers->at : root.at,
-                 fmt::format("expected `servers: [n1, n2, n3]`, up to n{}", maxServers));
+                 std::format("expected `servers: [n1, n2, n3]`, up to n{}", maxServers));
   }
   const Time latest = Duration(maxScriptLength);
   const auto isLate = [&](const scenario::Step& step) { return step.time > latest; };
   if (scenario.until > latest || std::ranges::any_of(scenario.steps, isLate)) {
-    mistakes.add(root.at, fmt::format("the run is too long: expected an end within {} days",
+    mistakes.add(root.at, std::format("the run is too long: expected an end within {} days",
                                       maxScriptLength.count()));
   }
 }
@@ -140,7 +141,7 @@ void checkCluster(const scenario::Scenario& scenario, const Value& root, Mistake
 
 scenario::Note noteOf(const Copies& copies) {
   return {
-      fmt::format("{} -> {}", copies.from == ServerId(0) ? "all" : nameOf(copies.from), copies.to)};
+      std::format("{} -> {}", copies.from == ServerId(0) ? "all" : nameOf(copies.from), copies.to)};
 }
 
 std::optional<Copies> copiesIn(const scenario::Action& action) {
@@ -154,7 +155,7 @@ std::optional<Copies> copiesIn(const scenario::Action& action) {
 }
 
 scenario::Note noteOf(const Request& request) {
-  return {fmt::format("{} {} -> {}", requestWords[static_cast<std::size_t>(request.kind)],
+  return {std::format("{} {} -> {}", requestWords[static_cast<std::size_t>(request.kind)],
                       request.what, request.to)};
 }
 

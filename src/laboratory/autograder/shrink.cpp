@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <format>
 
 #include "autograder/limits.h"
 #include "autograder/words.h"
@@ -65,7 +66,7 @@ std::optional<Failure> reproduceFromText(Program& program, const Traits& traits,
   if (!scenario.steps.empty())
     scenario.until = std::max(scenario.until, scenario.steps.back().time);
   const std::string text = textOf(
-      script, fmt::format("The test {} with seed {}, in which a program broke the rule '{}'.",
+      script, std::format("The test {} with seed {}, in which a program broke the rule '{}'.",
                           script.test, scenario.world.seed, finding.rule));
   const ReadScript read = readScript(text);
   if (!read.script) return {};
@@ -95,7 +96,7 @@ Failure shrinkFailure(Program& program, const Traits& traits, const TrialResult&
     Script script = played.script;
     script.scenario = hunt::without(script.scenario, played.skipped);
     unshrunk.scenario =
-        textOf(script, fmt::format("The test {} with seed {}.", script.test, played.record.seed));
+        textOf(script, std::format("The test {} with seed {}.", script.test, played.record.seed));
     return unshrunk;
   }
   if (!haveSameOutput(played.record, Trial::play(program, traits, played.script).record))

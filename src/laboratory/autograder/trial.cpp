@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <format>
 #include <set>
 
 #include "autograder/limits.h"
@@ -152,7 +153,7 @@ std::string Trial::newCommand(std::string_view key) {
   while (true) {
     const auto letter = static_cast<char>('a' + std::bit_width(++commands_) - 1);
     const std::string chosen(1, traits_.parts.snapshots ? letter : 'x');
-    std::string command = fmt::format("{}={}", key.empty() ? chosen : key, commands_);
+    std::string command = std::format("{}={}", key.empty() ? chosen : key, commands_);
     if (cluster_.requests().idOf(command) == 0) return command;
   }
 }

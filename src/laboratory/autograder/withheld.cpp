@@ -1,6 +1,7 @@
 #include "autograder/withheld.h"
 
 #include <algorithm>
+#include <format>
 
 #include "autograder/words.h"
 
@@ -39,13 +40,13 @@ std::string withheldIn(const Record& record, bool challenge) {
     if (!step || !step->answer.done) continue;
     const ReportedState& state = step->answer.state;
     if (const auto keys = keysMissingIn(*step, challenge); !keys.empty()) {
-      return fmt::format("At {}, {} did not report {}. Report the whole state after every step.",
+      return std::format("At {}, {} did not report {}. Report the whole state after every step.",
                          spanText(event.time.sinceOrigin()), step->server, text::andList(keys));
     }
     // A key that keeps the value of the starter code tells as little as a missing one.
     hasLeader |= state.role == RoleName::Leader;
     if ((!hasLeader || (!challenge && state.committed == 0U)) && appliesCommand(record, *step)) {
-      return fmt::format("{} applied a command, but {}. Report the state that the server uses.",
+      return std::format("{} applied a command, but {}. Report the state that the server uses.",
                          step->server,
                          hasLeader ? "its `committed` is 0" : "no server's `role` has been leader");
     }

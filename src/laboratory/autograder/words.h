@@ -1,10 +1,9 @@
 // Parts of the grader's sentences.
 #pragma once
 #include <chrono>
+#include <format>
 #include <string>
 #include <vector>
-
-#include <fmt/format.h>
 
 #include "autograder/process/protocol.h"
 #include "raft/server_set.h"
@@ -12,8 +11,8 @@
 #include "text/text.h"
 
 template <>
-struct fmt::formatter<raft::ServerId> : fmt::formatter<std::string> {
-  auto format(raft::ServerId server, format_context& out) const {
+struct std::formatter<raft::ServerId> : std::formatter<std::string> {
+  auto format(raft::ServerId server, auto& out) const {
     return formatter<std::string>::format(raft::autograder::nameOf(server), out);
   }
 };

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <format>
 #include <map>
 #include <set>
 #include <tuple>
@@ -128,7 +129,7 @@ class CallReader {
                                  std::string_view expected) {
     const bool json = !record.items.empty() && record.items[0].kind == Form::Kind::String;
     unreadable(record.at, "this operation has no {}: expected {}",
-               json ? fmt::format("\"{}\"", name) : fmt::format(":{}", name), expected);
+               json ? std::format("\"{}\"", name) : std::format(":{}", name), expected);
   }
 
   static std::string wordOf(const Form& form, std::string_view expected) {
@@ -199,7 +200,7 @@ class CallReader {
     const auto now = time ? parseCount(time->text) : std::nullopt;
     if (!now) return;
     if (*now < time_ && calls_.note.empty()) {
-      calls_.note = fmt::format("{}:{}: time {} comes after {}; only the order of the lines counts",
+      calls_.note = std::format("{}:{}: time {} comes after {}; only the order of the lines counts",
                                 time->at.line, time->at.column, *now, time_);
     }
     time_ = std::max(time_, *now);

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cctype>
 #include <cstdint>
+#include <format>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -132,7 +133,7 @@ Form Columns::readOperation(Bytes& bytes) {
 void Columns::lookAtOtherLine(Bytes& bytes, std::string_view message) {
   const bool isDamaged = likenessOf(message) == Likeness::Damaged;
   if (warning_.empty() && containsOperation(message)) {
-    warning_ = fmt::format(
+    warning_ = std::format(
         "Line {} is skipped although it contains the columns of an operation: expected them at "
         "its beginning, or after jepsen.util or jepsen.print.",
         bytes.at().line);

@@ -1,6 +1,7 @@
 #include "check/dialect.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "check/text.h"
@@ -288,7 +289,7 @@ void Dialect::noteUnread(const Field& field) {
 }
 
 void Dialect::doubt(const Field& field, std::string_view consequence) {
-  const std::string sentence = fmt::format("{} {}", check::quoted(field.name->text), consequence);
+  const std::string sentence = std::format("{} {}", check::quoted(field.name->text), consequence);
   if (doubts_.size() >= mostNames && !doubts_.contains(sentence)) return;
   ++doubts_.try_emplace(sentence, Doubt{field.name->at.line, 0}).first->second.count;
 }
@@ -326,7 +327,7 @@ void Dialect::finish(std::vector<std::string>& notes, std::vector<std::string>& 
   std::vector<std::string> parts;
   parts.reserve(names_.size());
   for (const auto& [name, role] : names_) {
-    parts.push_back(fmt::format("{} as {}", check::quoted(name), nameOf(role)));
+    parts.push_back(std::format("{} as {}", check::quoted(name), nameOf(role)));
   }
   if (!parts.empty()) notes.push_back("The checker reads " + andList(parts) + ".");
   parts.clear();
@@ -338,12 +339,12 @@ void Dialect::finish(std::vector<std::string>& notes, std::vector<std::string>& 
   }
   for (const auto& [sentence, where] : doubts_) {
     const std::string more = where.count > 1 ? " and " + counted(where.count - 1, "other") : "";
-    warnings.push_back(fmt::format("Line {}{}: {}.", where.line, more, sentence));
+    warnings.push_back(std::format("Line {}{}: {}.", where.line, more, sentence));
   }
   // Go leaves out a field with omitempty if it is false.
   for (const auto& [function, line] : unflagged_) {
     if (!flagged_.contains(function)) continue;
-    warnings.push_back(fmt::format(
+    warnings.push_back(std::format(
         "Line {} says that its {} succeeded, and line {} does not: it counts as done as well.",
         flagged_.at(function), linear::nameOf(function), line));
   }

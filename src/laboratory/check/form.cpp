@@ -3,10 +3,9 @@
 #include <algorithm>
 #include <cctype>
 #include <charconv>
+#include <format>
 #include <map>
 #include <ranges>
-
-#include <fmt/ranges.h>
 
 #include "check/text.h"
 
@@ -71,7 +70,8 @@ linear::ValueId valueOf(const Form& form, linear::Values& values) {
   for (std::size_t i = 0; i < items.size(); i += isSet ? 1 : 2) {
     sorted[isSet ? tell(items[i]) : tell(items[i]) + " " + tell(items[i + 1])] = items[i];
   }
-  if (!isSet) return values.atom(fmt::format("{{{}}}", fmt::join(std::views::keys(sorted), " ")));
+  if (!isSet)
+    return values.atom(std::format("{{{}}}", text::joined(std::views::keys(sorted), " ")));
   items.clear();
   for (const auto& [told, item] : sorted) items.push_back(item);
   return values.set(items);
@@ -229,7 +229,7 @@ class Edn {
     for (skip(depth + 1); bytes_.peek() != closing; skip(depth + 1)) {
       if (bytes_.peek() == Bytes::end) {
         const std::string expected =
-            fmt::format("expected {} for the {} of {}:{}", byteText(closing), byteText(opening),
+            std::format("expected {} for the {} of {}:{}", byteText(closing), byteText(opening),
                         form.at.line, form.at.column);
         if (bytes_.wrong().empty()) endsEarly(bytes_.at(), ": {}", expected);
         unreadable(bytes_.at(), "the readable part of the file ends here: {}", expected);

@@ -2,14 +2,13 @@
 // Jepsen's histories, or JSON.
 #pragma once
 #include <cstdint>
+#include <format>
 #include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
-
-#include <fmt/format.h>
 
 #include "check/bytes.h"
 #include "check/mistake.h"
@@ -61,16 +60,16 @@ struct Unreadable {
   Mistake mistake;
   bool isAtEnd = false;  // the file ends too early
 };
-// Throws Unreadable, with a message formatted as by fmt::format.
+// Throws Unreadable, with a message formatted as by std::format.
 template <class... Args>
-[[noreturn]] void unreadable(Position at, fmt::format_string<Args...> message, Args&&... args) {
-  throw Unreadable{{at, fmt::format(message, std::forward<Args>(args)...)}};
+[[noreturn]] void unreadable(Position at, std::format_string<Args...> message, Args&&... args) {
+  throw Unreadable{{at, std::format(message, std::forward<Args>(args)...)}};
 }
 
 // The same for a file that ends too early. The message says so, and then has `rest`.
 template <class... Args>
-[[noreturn]] void endsEarly(Position at, fmt::format_string<Args...> rest, Args&&... args) {
-  throw Unreadable{{at, "the file ends here" + fmt::format(rest, std::forward<Args>(args)...)},
+[[noreturn]] void endsEarly(Position at, std::format_string<Args...> rest, Args&&... args) {
+  throw Unreadable{{at, "the file ends here" + std::format(rest, std::forward<Args>(args)...)},
                    true};
 }
 
@@ -114,8 +113,8 @@ inline constexpr std::uint64_t longest = 16'000'000;  // bytes of an operation
 
 // A byte for a message: 'x', or byte 0x07.
 inline std::string byteText(int byte) {
-  if (byte > 0x20 && byte < 0x7f) return fmt::format("'{}'", static_cast<char>(byte));
-  return fmt::format("byte 0x{:02x}", byte);
+  if (byte > 0x20 && byte < 0x7f) return std::format("'{}'", static_cast<char>(byte));
+  return std::format("byte 0x{:02x}", byte);
 }
 
 }  // namespace raft::check

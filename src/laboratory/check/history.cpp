@@ -1,6 +1,7 @@
 #include "check/history.h"
 
 #include <algorithm>
+#include <format>
 
 #include "check/fields.h"
 #include "check/reading.h"
@@ -76,7 +77,7 @@ std::string whyNoFunction(const ModelEntry* model, const std::string& word) {
     if (has(each, plainName(word))) flags.push_back("--model " + each.flag);
   }
   if (!flags.empty()) {
-    return fmt::format("{} is not a function of {}: {} judges it", check::quoted(word),
+    return std::format("{} is not a function of {}: {} judges it", check::quoted(word),
                        model ? "--model " + model->flag : "a register, a key-value store or a log",
                        orList(flags));
   }
@@ -85,9 +86,9 @@ std::string whyNoFunction(const ModelEntry* model, const std::string& word) {
     if (findWord(model, each.text)) known.push_back(each.text);
   }
   if (const std::optional<std::string> near = nearest(word, known)) {
-    return fmt::format("there is no function {}; did you mean '{}'?", check::quoted(word), *near);
+    return std::format("there is no function {}; did you mean '{}'?", check::quoted(word), *near);
   }
-  return fmt::format(
+  return std::format(
       "no model has a function {}: expected {}, or a model of your own (docs/checking.md, "
       "\"Another object\")",
       check::quoted(word), orList(known));

@@ -1,6 +1,7 @@
 // Points in time as RFC 3339 writes them, compared by value and not by notation.
 #include <chrono>
 #include <cstdint>
+#include <format>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -61,9 +62,9 @@ std::string textOf(const Instant& instant) {
   const sys_days day = floor<days>(time);
   const year_month_day date(day);
   const hh_mm_ss clock(time - day);
-  std::string fraction = fmt::format(".{:09}", instant.nanoseconds);
+  std::string fraction = std::format(".{:09}", instant.nanoseconds);
   fraction.resize(fraction.find_last_not_of(".0") + 1);
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}{}Z", static_cast<int>(date.year()),
+  return std::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}{}Z", static_cast<int>(date.year()),
                      static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
                      clock.hours().count(), clock.minutes().count(), clock.seconds().count(),
                      fraction);

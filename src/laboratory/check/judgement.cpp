@@ -2,14 +2,12 @@
 
 #include <algorithm>
 #include <atomic>
+#include <format>
 #include <map>
 #include <mutex>
 #include <new>
 #include <system_error>
 #include <thread>
-
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "check/cores.h"
 #include "check/text.h"
@@ -37,7 +35,7 @@ void search(const JudgeOptions& options, std::uint64_t memory, Judgement& out) {
     const std::unique_lock lock(telling, std::try_to_lock);
     if (!lock || seconds <= told) return;
     told = seconds;
-    options.onWait(fmt::format("{} of {} keys begun, {} s", std::min<std::uint64_t>(next, parts),
+    options.onWait(std::format("{} of {} keys begun, {} s", std::min<std::uint64_t>(next, parts),
                                parts, seconds));
   };
   const auto stop = [&] {
@@ -75,11 +73,11 @@ constexpr const char* verdictTexts[] = {"linearizable", "not linearizable", "unk
 // JSON is written as text: a tree of a long history takes much memory, and even more to free it.
 std::string operationJson(const History& history, const Operation& operation) {
   const Told& told = history.toldOf(operation);
-  return fmt::format(
+  return std::format(
       R"({{"process":{},"operation":{},"call":{}{}}})",
       inQuotes(history.processes[operation.process]), inQuotes(history.labelOf(operation, 1000)),
       told.callLine,
-      told.responseLine == 0 ? "" : fmt::format(R"(,"response":{})", told.responseLine));
+      told.responseLine == 0 ? "" : std::format(R"(,"response":{})", told.responseLine));
 }
 
 void appendKeyJson(std::string& out, const Judgement& judgement, std::uint32_t i) {
@@ -144,9 +142,9 @@ class Teller {
       if (found.verdict == Verdict::Unknown) placed = std::max(placed, found.responsesPlaced);
     }
     const std::uint64_t parts = judgement_.parts.size();
-    return fmt::format(
+    return std::format(
         "{}{} configurations were looked at; the earliest {} fit in an order.{}",
-        parts > 1 ? fmt::format("Of the {} keys, {} could not be judged. ", parts, unknown) : "",
+        parts > 1 ? std::format("Of the {} keys, {} could not be judged. ", parts, unknown) : "",
         configurations, counted(placed, "response"),
         judgement_.interrupted
             ? ""
@@ -155,7 +153,7 @@ class Teller {
 
   std::string subject() const {
     const std::size_t processes = history_.processes.size();
-    return fmt::format("{}: {} of {} process{}{}", history_.model->text,
+    return std::format("{}: {} of {} process{}{}", history_.model->text,
                        counted(history_.operations.size(), "operation"), processes,
                        processes == 1 ? "" : "es",
                        history_.keyed ? " on " + counted(judgement_.parts.size(), "key") : "");
@@ -172,9 +170,9 @@ class Teller {
 
   std::string explanation(const linear::Reason& reason) const {
     const Operation& culprit = judgement_.parts[culprit_->part][culprit_->why.culprit];
-    std::string text = fmt::format(
+    std::string text = std::format(
         "{} has room for {}. Without it, the operations that responded before it can be ordered.",
-        history_.keyed ? fmt::format("Key {}: no order", history_.values.tell(culprit.key))
+        history_.keyed ? std::format("Key {}: no order", history_.values.tell(culprit.key))
                        : "No order",
         nameOf(culprit));
     if (!reason.sentence.empty()) text += " " + reason.sentence;
@@ -182,7 +180,7 @@ class Teller {
     const bool mayBeFirst =
         std::ranges::find(possible, culprit_->model->initial()) != possible.end();
     if (reason.unwritten != linear::untold && mayBeFirst && !history_.initialGiven) {
-      text += fmt::format(" If {} was there from the beginning, say --initial.",
+      text += std::format(" If {} was there from the beginning, say --initial.",
                           history_.values.tell(reason.unwritten));
     }
     if (!culprit_->why.exact) {
@@ -198,7 +196,7 @@ class Teller {
     const std::size_t left = violated - 1 - others.size();
     if (left > 0) others.push_back(counted(left, "other"));
     return paragraph(text) +
-           paragraph(fmt::format("{} not linearizable either: {}.",
+           paragraph(std::format("{} not linearizable either: {}.",
                                  violated == 2 ? "One more key is" : "More keys are",
                                  andList(others)));
   }
@@ -223,7 +221,7 @@ class Teller {
       // A process with concurrent calls has several lanes.
       std::string lane = name;
       for (int i = 2; busyUntil.contains(lane) && busyUntil[lane] > operation.call; ++i) {
-        lane = fmt::format("{} ({})", name, i);
+        lane = std::format("{} ({})", name, i);
       }
       // After an operation without a response, its process continues in the same lane.
       busyUntil[lane] = operation.response == linear::never ? 0 : operation.response;
@@ -250,10 +248,10 @@ class Teller {
 
   std::string nameOf(const Operation& operation) const {
     const auto& [function, call, response] = history_.toldOf(operation);
-    const std::string lines = response == 0      ? fmt::format("line {}, no response", call)
-                              : response == call ? fmt::format("line {}", call)
-                                                 : fmt::format("lines {} and {}", call, response);
-    return fmt::format("process {}'s {} ({})", history_.processes[operation.process],
+    const std::string lines = response == 0      ? std::format("line {}, no response", call)
+                              : response == call ? std::format("line {}", call)
+                                                 : std::format("lines {} and {}", call, response);
+    return std::format("process {}'s {} ({})", history_.processes[operation.process],
                        history_.labelOf(operation, 40), lines);
   }
 
@@ -316,10 +314,10 @@ std::string jsonOf(const Judgement& judgement, const std::string& name) {
   for (const auto* each : {&history.warnings, &history.notes}) {
     for (const std::string& note : *each) notes.push_back(inQuotes(note));
   }
-  std::string out = fmt::format(
+  std::string out = std::format(
       R"({{"file":{},"verdict":"{}","model":"{}","operations":{},"processes":{},"notes":[{}],)",
       inQuotes(name), verdictTexts[static_cast<int>(verdict)], history.model->text,
-      history.operations.size(), history.processes.size(), fmt::join(notes, ","));
+      history.operations.size(), history.processes.size(), text::joined(notes, ","));
   out += R"("keys":[)";
   for (std::uint32_t i = 0; i < judgement.parts.size(); ++i) {
     if (i > 0) out += ',';

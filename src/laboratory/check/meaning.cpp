@@ -1,5 +1,6 @@
 // Finds the model of a history's calls, their keys, and the effect of each.
 #include <algorithm>
+#include <format>
 #include <tuple>
 #include <utility>
 
@@ -122,7 +123,7 @@ class Interpreter {
       const auto other =
           std::ranges::find_if(calls_.all, [&](const Call& call) { return !hasKey(call); });
       if (other != calls_.all.end()) {
-        return out_.warnings.push_back(fmt::format(
+        return out_.warnings.push_back(std::format(
             "Line {} calls {} with {}, as if that were [key value], but line {} does not: all "
             "values are treated as those of one object; --independent separates them.",
             asks->told.callLine, asks->told.function, values_.tell(asks->argument),
@@ -358,11 +359,11 @@ class Interpreter {
                 "no response."
               : "{1} reads are answered without a value, the first in line {0}: they fit anything.";
       out_.warnings.push_back(
-          fmt::format(fmt::runtime(silent_ == 1 ? one : several), silentLine_, silent_));
+          std::vformat(silent_ == 1 ? one : several, std::make_format_args(silentLine_, silent_)));
     }
     if (emptyWriteLine_ != 0) {
       out_.warnings.push_back(
-          fmt::format("Line {} writes no value, so it writes nil.", emptyWriteLine_));
+          std::format("Line {} writes no value, so it writes nil.", emptyWriteLine_));
     }
     const bool empty = std::ranges::any_of(out_.operations, [&](const Operation& operation) {
       return operation.function == Function::Read && values_.isEmptyString(operation.result);

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cstdint>
 #include <cstdlib>
+#include <format>
 #include <numeric>
 #include <utility>
 
@@ -78,7 +79,7 @@ std::optional<Decimal> nearestDouble(std::string_view text) {
   double value = 0;
   const auto read = std::from_chars(text.data(), text.data() + text.size(), value);
   if (read.ec != std::errc()) return std::nullopt;
-  const std::string shortest = fmt::format("{}", value);
+  const std::string shortest = std::format("{}", value);
   std::string_view rest = shortest;
   return takeDecimal(rest);
 }

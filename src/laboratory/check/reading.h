@@ -2,13 +2,12 @@
 // of a model. Internal.
 #pragma once
 #include <cstdint>
+#include <format>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
-
-#include <fmt/format.h>
 
 #include "check/history.h"
 
@@ -20,12 +19,12 @@ class MistakeList {
   // `bytes` is the file, from which it takes the current line.
   explicit MistakeList(const Bytes& bytes) : bytes_(bytes) {}
 
-  // Formats the message as fmt::format does.
+  // Formats the message as std::format does.
   template <class... Args>
-  void add(Position at, fmt::format_string<Args...> message, Args&&... args) {
+  void add(Position at, std::format_string<Args...> message, Args&&... args) {
     if (isFull()) return;
     const bool known = bytes_.lineNumber() == at.line;
-    all_.push_back({{at, fmt::format(message, std::forward<Args>(args)...)},
+    all_.push_back({{at, std::format(message, std::forward<Args>(args)...)},
                     known ? bytes_.line() : std::string()});
   }
   bool isFull() const { return all_.size() >= 10; }

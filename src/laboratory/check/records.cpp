@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <format>
 
 #include "check/fields.h"
 #include "check/reading.h"
@@ -98,7 +99,7 @@ void Records::begin() {
 
 std::string Records::cutOff() const {
   if (at_.line <= 1 || closing_ != 0) return "; is the file cut off?";
-  return fmt::format("; is the file cut off? The lines above line {} can be checked alone",
+  return std::format("; is the file cut off? The lines above line {} can be checked alone",
                      at_.line);
 }
 

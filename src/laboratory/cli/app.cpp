@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <format>
 
 #include "cli/command_line.h"
 #include "cli/commit.h"
@@ -31,9 +32,9 @@ std::string unknownSubcommand(const CLI::App& app, const std::string& word) {
   for (const CLI::App* command : app.get_subcommands({})) known.push_back(command->get_name());
   if (std::ranges::count(known, word) != 0) return {};
   if (word.ends_with(".yaml") || word.ends_with(".yml")) {
-    return fmt::format("there is no subcommand '{}'; to run a file: raftlab run {}", word, word);
+    return std::format("there is no subcommand '{}'; to run a file: raftlab run {}", word, word);
   }
-  return fmt::format("there is no subcommand {}{}", scenario::quoted(word),
+  return std::format("there is no subcommand {}{}", scenario::quoted(word),
                      scenario::suggestion(word, known, "one of: " + scenario::orList(known)));
 }
 
@@ -57,13 +58,13 @@ std::string takeProgram(const CLI::App& grade, std::vector<std::string>& words,
   const std::string form = "expected raftlab grade FLAGS -- PROGRAM ARGUMENTS";
   if (dashes != words.end()) {
     if (first != dashes && allKnown) {
-      return fmt::format("{} is no flag, but stands before --: {}", scenario::quoted(*first), form);
+      return std::format("{} is no flag, but stands before --: {}", scenario::quoted(*first), form);
     }
     program.assign(dashes + 1, words.end());
   } else {
     const auto late = std::find_if(first, words.end(), flagOf);
     if (late != words.end() && allKnown) {
-      return fmt::format("{} may be meant for the grader or for {}: {}", scenario::quoted(*late),
+      return std::format("{} may be meant for the grader or for {}: {}", scenario::quoted(*late),
                          scenario::quoted(*first), form);
     }
     program.assign(first, words.end());
@@ -77,11 +78,11 @@ std::string version() {
   std::string from = commit;
   if (!from.empty()) from += ", ";
 #ifdef __clang__
-  from += fmt::format("clang++ {}.{}.{}", __clang_major__, __clang_minor__, __clang_patchlevel__);
+  from += std::format("clang++ {}.{}.{}", __clang_major__, __clang_minor__, __clang_patchlevel__);
 #else
-  from += fmt::format("g++ {}.{}.{}", __GNUC__, __GNUC_MINOR__, __GNUC_PATCHLEVEL__);
+  from += std::format("g++ {}.{}.{}", __GNUC__, __GNUC_MINOR__, __GNUC_PATCHLEVEL__);
 #endif
-  return fmt::format("raftlab {} ({})", RAFTLAB_VERSION, from);
+  return std::format("raftlab {} ({})", RAFTLAB_VERSION, from);
 }
 
 // `words` follow `raftlab help`: a subcommand, or a hidden flag for the build and for shells.

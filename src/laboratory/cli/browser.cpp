@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
+#include <format>
 #include <system_error>
 #include <thread>
 
@@ -65,10 +66,10 @@ std::string failureOfOpener(pid_t child) {
   for (auto waited = 0ms; waited < 2s && waitpid(child, &status, WNOHANG) == 0; waited += 10ms) {
     std::this_thread::sleep_for(10ms);
   }
-  if (WIFSIGNALED(status)) return fmt::format("was ended by signal {}", WTERMSIG(status));
+  if (WIFSIGNALED(status)) return std::format("was ended by signal {}", WTERMSIG(status));
   const int code = WEXITSTATUS(status);
   if (code == 0) return {};
-  return fmt::format("failed with exit code {}{}", code, code == 3 ? ": it finds no browser" : "");
+  return std::format("failed with exit code {}{}", code, code == 3 ? ": it finds no browser" : "");
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 // `raftlab list` and `raftlab show`: the scenarios that ship.
 #include <algorithm>
+#include <format>
 #include <ranges>
 
 #include "cli/json_line.h"
@@ -33,7 +34,7 @@ int list(const Options& options) {
       if (options.json) {
         printJson({{"name", name}, {"title", each.scenario.title}, {"file", file}});
       } else {
-        print(fmt::format("{:<{}}  {}\n", name, longest, printable(each.scenario.title)));
+        print(std::format("{:<{}}  {}\n", name, longest, printable(each.scenario.title)));
       }
     }
   }

@@ -1,15 +1,15 @@
 #include "cli/challenge.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <set>
 #include <span>
 #include <sstream>
 #include <string_view>
 
-#include <fmt/ranges.h>
-
 #include "scenario/language/words.h"
+#include "text/text.h"
 #include "trace/notation.h"
 
 namespace raft::cli {
@@ -113,11 +113,11 @@ Standing standingOf(const std::string& requirement, const std::vector<Mark>& mar
   }
   if (worst == nullptr) return {.text = "no story shows it"};
   if (worst->check != Check::Held) {
-    return {.text = fmt::format("story {}: line {} {}", worst->story, worst->line,
+    return {.text = std::format("story {}: line {} {}", worst->story, worst->line,
                                 worst->check == Check::Failed ? "failed" : "not reached")};
   }
   const char* noun = stories.size() == 1 ? "story" : "stories";
-  return {.shown = true, .text = fmt::format("{} {}", noun, fmt::join(stories, ", "))};
+  return {.shown = true, .text = std::format("{} {}", noun, text::joined(stories, ", "))};
 }
 
 struct Cell {
@@ -128,7 +128,7 @@ struct Cell {
 Cell cellOf(const std::string& requirement, const Standing& standing, const Options& options) {
   const Style style = options.style();
   const std::string sign = options.shown(standing.shown ? "✓" : "✗");
-  const std::string rest = fmt::format(" {} ({})", requirement, standing.text);
+  const std::string rest = std::format(" {} ({})", requirement, standing.text);
   return {.text = "  " + (standing.shown ? style.good(sign) : style.bad(sign)) + rest,
           .columns = 2 + trace::columns(sign) + rest.size()};
 }
@@ -158,11 +158,11 @@ std::string wrongMarks(const Loaded& loaded) {
   const auto expectations = stepsNeeded(loaded.scenario);
   std::string out;
   for (const Mark& mark : marksIn(loaded.text)) {
-    const std::string place = fmt::format("{}:{}: ", printable(loaded.path), mark.line);
+    const std::string place = std::format("{}:{}: ", printable(loaded.path), mark.line);
     if (std::ranges::count(requirements, mark.requirement) == 0) {
       const std::string hint = scenario::suggestion(mark.requirement, requirements,
                                                     "a line of the list that ends the demo");
-      out += fmt::format("{}the challenge has no requirement {}{}\n", place,
+      out += std::format("{}the challenge has no requirement {}{}\n", place,
                          scenario::quoted(mark.requirement), hint);
     } else if (!expectations.contains(mark.line)) {
       out += place +

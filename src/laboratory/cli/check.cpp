@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <format>
 #include <new>
 
 #include <unistd.h>
@@ -24,16 +25,16 @@ int readAndJudge(const std::string& path, const std::string& name, const Options
     printError(mistakeText(name, each.mistake, each.line));
   }
   if (read.interrupted) {
-    print(fmt::format("? {}: interrupted while it was read\n", shown));
+    print(std::format("? {}: interrupted while it was read\n", shown));
     return exitInterrupted;
   }
   if (read.tooLarge) {
-    print(fmt::format(
+    print(std::format(
         "? {}: unknown: the history is too large for the memory that --memory allows\n", shown));
     return exitUnknown;
   }
   if (!read.history) return exitBadInput;
-  if (!read.note.empty()) printError(fmt::format("{}:{}\n", shown, read.note));
+  if (!read.note.empty()) printError(std::format("{}:{}\n", shown, read.note));
   check::JudgeOptions judging = options.judging;
   judging.firstAlone = options.quiet;
   judging.interrupted = interrupted;
@@ -56,7 +57,7 @@ int checkOne(const std::string& path, const Options& options) {
   try {
     return readAndJudge(path, name, options);
   } catch (const std::bad_alloc&) {
-    print(fmt::format("? {}: unknown: the system has no more memory\n", printable(name)));
+    print(std::format("? {}: unknown: the system has no more memory\n", printable(name)));
     return exitUnknown;
   }
 }

@@ -1,6 +1,7 @@
 #include "cli/command_line.h"
 
 #include <algorithm>
+#include <format>
 #include <sstream>
 
 #include "scenario/language/words.h"
@@ -11,12 +12,12 @@ namespace {
 // For a flag that belongs to another way of doing the same. Empty for any other.
 std::string flagOfAnother(const std::string& subcommand, const std::string& flag) {
   if (subcommand == "demo" && (flag == "--servers" || flag == "--seed")) {
-    return fmt::format("the demo's stories are fixed; for a cluster of your own: raftlab play {} 4",
+    return std::format("the demo's stories are fixed; for a cluster of your own: raftlab play {} 4",
                        flag);
   }
   if (flag == "--mutant" &&
       (subcommand == "hunt" || subcommand == "explore" || subcommand == "run")) {
-    return fmt::format(
+    return std::format(
         "--mutant builds a program with a planted mistake, so it needs a checkout of Raftlab's "
         "sources; there, type: ./raftlab {} --mutant NAME",
         subcommand);
@@ -30,7 +31,7 @@ std::string leftOver(const CLI::App& app, const std::string& command) {
   const auto found =
       std::ranges::find_if(words, [](const std::string& word) { return word.starts_with("-"); });
   if (found == words.end()) {
-    return fmt::format("`{}` takes no {}; to play a scenario: raftlab run {}", command,
+    return std::format("`{}` takes no {}; to play a scenario: raftlab run {}", command,
                        scenario::quoted(words[0]), words[0]);
   }
   const std::string flag = found->substr(0, found->find('='));
@@ -39,14 +40,14 @@ std::string leftOver(const CLI::App& app, const std::string& command) {
   std::ranges::stable_partition(others, [](const CLI::App* each) { return each->parsed(); });
   for (const CLI::App* other : others) {  // the one that was typed comes first
     if (!other->get_option_no_throw(flag)) continue;
-    return fmt::format("{} belongs after its subcommand: raftlab {} {}", flag, other->get_name(),
+    return std::format("{} belongs after its subcommand: raftlab {} {}", flag, other->get_name(),
                        flag);
   }
   std::vector<std::string> known;
   for (const CLI::Option* option : app.get_options()) {
     for (const std::string& name : option->get_lnames()) known.push_back("--" + name);
   }
-  return fmt::format("`{}` has no flag {}{}", command, scenario::quoted(flag),
+  return std::format("`{}` has no flag {}{}", command, scenario::quoted(flag),
                      scenario::suggestion(flag, known, "one of: " + scenario::orList(known)));
 }
 
@@ -72,7 +73,7 @@ std::string contradiction(const CLI::App& app) {
       const CLI::Option* option = app.get_option_no_throw(flag);
       return !option || option->count() == 0;
     });
-    if (group.size() > 1) return fmt::format("{} and {} exclude each other", group[0], group[1]);
+    if (group.size() > 1) return std::format("{} and {} exclude each other", group[0], group[1]);
   }
   return {};
 }
@@ -97,11 +98,11 @@ std::string whatIsWrong(const CLI::ParseError& e) {
   if (e.get_name() == "ValidationError") return text;  // ours
   const std::string flag = text.substr(0, text.find(':'));
   if (e.get_name() == "ArgumentMismatch" && text.ends_with("missing")) {
-    return fmt::format("{} needs a value", flag);
+    return std::format("{} needs a value", flag);
   }
   if (e.get_name() == "ArgumentMismatch" && text.find("At Most 1") != text.npos) {
-    return flag.starts_with("-") ? fmt::format("{} is given more than once", flag)
-                                 : fmt::format("expected one {}, not several", flag);
+    return flag.starts_with("-") ? std::format("{} is given more than once", flag)
+                                 : std::format("expected one {}, not several", flag);
   }
   return text + "; `raftlab --help` shows what there is";
 }

@@ -1,13 +1,13 @@
 // Completion of command lines. The scripts of all shells ask the program that is being typed.
 #include <algorithm>
+#include <format>
 #include <iterator>
 #include <set>
 #include <sstream>
 
-#include <fmt/ranges.h>
-
 #include "cli/command_line.h"
 #include "cli/load.h"
+#include "text/text.h"
 
 namespace raft::cli {
 namespace {
@@ -18,7 +18,7 @@ std::string valuesOf(const CLI::App& command, const CLI::Option& option) {
   if (type == "DIR") return ":directory\n";
   if (type == "PROGRAM" || option.check_lname("replay")) return ":file\n";
   if (!type.starts_with("FILE")) {
-    return fmt::format("{}\n", fmt::join(wordsFor(command, option), "\n"));
+    return std::format("{}\n", text::joined(wordsFor(command, option), "\n"));
   }
   std::set<std::string> scenarios;
   if (command.get_name() != "check") {
@@ -26,13 +26,13 @@ std::string valuesOf(const CLI::App& command, const CLI::Option& option) {
       scenarios.insert({name, name.substr(0, name.rfind('/'))});
     }
   }
-  return fmt::format(":file\n{}\n", fmt::join(scenarios, "\n"));
+  return std::format(":file\n{}\n", text::joined(scenarios, "\n"));
 }
 
 }  // namespace
 
 std::string completions(const CLI::App& app, const std::vector<std::string>& words) {
-  std::string line = fmt::format("{}", fmt::join(words, " "));
+  std::string line = text::joined(words, " ");
   std::ranges::replace(line, '=', ' ');  // shells take --model=kv for one word, or for three
   std::istringstream in(line);
   std::vector<std::string> before(std::istream_iterator<std::string>(in), {});

@@ -2,12 +2,11 @@
 // they have shown, and what to try next.
 #include <algorithm>
 #include <filesystem>
+#include <format>
 #include <iterator>
 #include <string>
 #include <system_error>
 #include <vector>
-
-#include <fmt/format.h>
 
 #include "cli/challenge.h"
 #include "cli/tell.h"
@@ -36,7 +35,7 @@ std::string tutorial() {
 }
 
 std::string nextSteps(const Options& options) {
-  return fmt::format(
+  return std::format(
       "Next, break a cluster here or in your browser, or ask why:\n"
       "  {0} play --seed 2\n"
       "  {0} lab\n"
@@ -82,8 +81,8 @@ std::string labelOf(const Loaded& story, const std::vector<Loaded>& stories) {
 // An edge case in two lines: what happens, and the command that shows it.
 std::string summaryOf(const Loaded& story, const std::string& label, const Options& options) {
   const std::string name = "challenge/" + std::filesystem::path(story.path).stem().string();
-  return fmt::format("\n{}  {}\n",
-                     asProse(fmt::format("Edge case {}. {}.", label, titleOf(story)), options),
+  return std::format("\n{}  {}\n",
+                     asProse(std::format("Edge case {}. {}.", label, titleOf(story)), options),
                      forShell({options.invoked, "run", name}));
 }
 

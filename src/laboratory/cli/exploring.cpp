@@ -1,5 +1,6 @@
 // The subcommand `explore`: the search, its verdict, and the story of what it finds.
 #include <chrono>
+#include <format>
 
 #include "cli/options.h"
 #include "cli/tell.h"
@@ -13,8 +14,9 @@ namespace {
 
 // "1,675,453 states".
 std::string inGroups(std::uint64_t count, std::string_view thing) {
-  return count < 1000 ? text::counted(count, thing)
-                      : fmt::format("{} {}s", fmt::group_digits(count), thing);
+  std::string out = text::counted(count, thing);
+  for (std::size_t at = out.find(' '); at > 3; at -= 3) out.insert(at - 3, ",");
+  return out;
 }
 
 std::string boundsText(const explore::Bounds& bounds) {
@@ -27,12 +29,12 @@ std::string boundsText(const explore::Bounds& bounds) {
   if (bounds.slowDisks) with.emplace_back("slow disks");
   if (bounds.duplicates) with.emplace_back("duplicates");
   if (!bounds.noop) with.emplace_back("no no-op");
-  return fmt::format("{} servers and at most {}{}", explore::clusterSize, text::andList(most),
+  return std::format("{} servers and at most {}{}", explore::clusterSize, text::andList(most),
                      with.empty() ? "" : ", with " + text::andList(with));
 }
 
 std::string notModelledText(const explore::Bounds& bounds) {
-  return fmt::format(
+  return std::format(
       "Not modelled: time and progress; {}; torn or failed writes; {}; snapshots, membership "
       "changes, reads, and the extensions that are off by default.",
       bounds.slowDisks ? "a disk that finishes only some of its writes"
@@ -62,7 +64,7 @@ class Exploring {
     const int code = isFound                              ? tellFinding()
                      : result_.ending == Ending::Complete ? tellComplete()
                                                           : tellIncomplete();
-    say(fmt::format("{}, {}, depth {}, {:.1f} s.", inGroups(result_.counts.states, "state"),
+    say(std::format("{}, {}, depth {}, {:.1f} s.", inGroups(result_.counts.states, "state"),
                     inGroups(result_.counts.transitions, "transition"),
                     isFound ? result_.path.size() : result_.counts.depth, spent().count()));
     if (!result_.reductions.dropping) {
@@ -88,10 +90,10 @@ class Exploring {
 
   int tellComplete() const {
     if (search_.goal) {
-      say(fmt::format("✗ No run reaches {} within these bounds: {}.", goalText(), bounds_));
+      say(std::format("✗ No run reaches {} within these bounds: {}.", goalText(), bounds_));
       return exitFails;
     }
-    say(fmt::format("✓ {} hold in all states within these bounds: {}.", checksText(), bounds_));
+    say(std::format("✓ {} hold in all states within these bounds: {}.", checksText(), bounds_));
     return exitHolds;
   }
 
@@ -99,11 +101,11 @@ class Exploring {
     const char* why = result_.ending == Ending::MemoryLimit ? "is out of memory (--max-memory)"
                       : interrupted()                       ? "was interrupted"
                                                             : "is out of time (--time)";
-    say(fmt::format("The search {}, and is complete only up to depth {}.", why,
+    say(std::format("The search {}, and is complete only up to depth {}.", why,
                     result_.counts.depth));
-    say(fmt::format("{} hold in each run of up to {} within these bounds: {}.", checksText(),
+    say(std::format("{} hold in each run of up to {} within these bounds: {}.", checksText(),
                     text::counted(result_.counts.depth, "step"), bounds_));
-    if (search_.goal) say(fmt::format("None of these runs reaches {}.", goalText()));
+    if (search_.goal) say(std::format("None of these runs reaches {}.", goalText()));
     return interrupted() ? exitInterrupted : exitUnknown;
   }
 
@@ -122,7 +124,7 @@ class Exploring {
     playAll({{options_.out, text, *scenario}}, telling);
     print(isWritten ? "\nThe scenario is in " + printable(options_.out) + ".\n\n"
                     : "\nThe scenario:\n\n" + text + "\n");
-    say(fmt::format("{} A run of {} reaches {}. No run is shorter within these bounds: {}.",
+    say(std::format("{} A run of {} reaches {}. No run is shorter within these bounds: {}.",
                     result_.violated ? "✗" : "✓", text::counted(result_.path.size(), "step"),
                     findingText(), bounds_));
     if (!isWritten && !options_.out.empty()) return exitBadInput;

@@ -1,6 +1,8 @@
 // The flags that several subcommands share, and the subcommands for learning Raft.
 #include "cli/flags.h"
 
+#include <format>
+
 #include "cli/examples.h"
 
 namespace raft::cli {
@@ -20,7 +22,7 @@ scenario::Parsed<std::uint32_t> parseWidth(const std::string& text) {
 
 scenario::Parsed<std::uint64_t> parseSeed(const std::string& text) {
   return {scenario::parseCount(text),
-          fmt::format("'{}' is not a seed: expected a whole number", text)};
+          std::format("'{}' is not a seed: expected a whole number", text)};
 }
 
 scenario::Parsed<Seeds> parseSeeds(const std::string& text) {
@@ -120,7 +122,7 @@ void addAscii(CLI::App& app, Options& options) {
 void addPage(CLI::App& app, Options& options) {
   addOption<std::uint32_t>(
       app, "--width", "N", options.width, parseWidth,
-      fmt::format("Columns, {} to {} (default: the terminal's)", narrowest, widest));
+      std::format("Columns, {} to {} (default: the terminal's)", narrowest, widest));
   addAscii(app, options);
 }
 
@@ -132,7 +134,7 @@ void addTelling(CLI::App& app, Options& options) {
 void addLimits(CLI::App& app, Options& options) {
   const auto parseEvents = [](const std::string& text) -> scenario::Parsed<std::uint64_t> {
     return {scenario::parseCount(text),
-            fmt::format("'{}' is not a number of events: expected a whole number", text)};
+            std::format("'{}' is not a number of events: expected a whole number", text)};
   };
   addOption<std::uint64_t>(app, "--max-events", "N", options.run.limits.events, parseEvents,
                            "Event limit per run (default: 1000000000)");

@@ -1,5 +1,6 @@
 // Finds out what a directory contains, and builds a copy of it (docs/reference/grading.md).
 #include <algorithm>
+#include <format>
 
 #include "autograder/process/program.h"
 #include "cli/grading.h"
@@ -39,7 +40,7 @@ std::optional<Recipe> recipeFor(const fs::path& directory) {
     if (kit.module.empty()) return Recipe{.build = copy + kit.build, .run = kit.run};
     return Recipe{
         fs::path(language) / kit.module,
-        fmt::format(R"({0}[ -e {1} ] || cp "$2/{1}" .; {2})", copy, kit.module, kit.build),
+        std::format(R"({0}[ -e {1} ] || cp "$2/{1}" .; {2})", copy, kit.module, kit.build),
         kit.run};
   }
   if (fs::exists(directory / "my_raft.sh", error))
@@ -71,7 +72,7 @@ constexpr std::string_view dieFirst = "echo 1000 2>/dev/null >/proc/self/oom_sco
 // The build is one step of a program, so it has that user, and ends with the grader. A compiler's
 // first errors matter most.
 std::string scriptFor(const Recipe& recipe, bool isOtherUser) {
-  return fmt::format(R"(read -r line; cd "$0" || exit; {} {}
+  return std::format(R"(read -r line; cd "$0" || exit; {} {}
 (set -e; {}) </dev/null >.build.out 2>.build.err
 [ $? = 0 ] || {{ cat .build.err .build.out | head -n 19 >&2; exit 1; }}
 {} echo '{{"type":"done"}}')",
@@ -105,7 +106,7 @@ Built buildDirectory(const fs::path& directory, const autograder::TempFolder& sc
   if (const std::string why = recipe->isLab ? "" : whyNotCopied(directory, work); !why.empty()) {
     return {autograder::Finding{
         .rule = "protocol",
-        .sentence = fmt::format("{} {}, so the grader cannot copy it.", shown, why),
+        .sentence = std::format("{} {}, so the grader cannot copy it.", shown, why),
         .advice = "Give your program a directory of its own, or name its command after --."}};
   }
   if (!recipe->support.empty()) copySupport(recipe->support, support);
@@ -123,12 +124,12 @@ Built buildDirectory(const fs::path& directory, const autograder::TempFolder& sc
   }
   if (recipe->isLab) {
     return {
-        .command = {"sh", "-c", fmt::format(R"({} exec "$0")", dieFirst), work / recipe->run[0]},
+        .command = {"sh", "-c", std::format(R"({} exec "$0")", dieFirst), work / recipe->run[0]},
         .isLab = true,
         .remarks = answer.printed};
   }
   Built built = {
-      .command = {"sh", "-c", fmt::format(R"({} cd "$0" && exec "$@")", dieFirst), work}};
+      .command = {"sh", "-c", std::format(R"({} cd "$0" && exec "$@")", dieFirst), work}};
   built.command.insert(built.command.end(), recipe->run.begin(), recipe->run.end());
   return built;
 }

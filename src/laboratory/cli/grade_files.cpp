@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <format>
 #include <fstream>
 #include <system_error>
 
@@ -70,14 +71,14 @@ std::string gradeCommandOf(const Kit& kit, const Options& options) {
 std::string firstStepsText(const Kit& kit, bool wroteModule, const Options& options) {
   std::string out = "Wrote " + kit.skeleton;
   if (wroteModule) {
-    out += fmt::format(", and {} for it to {}", kit.module, kit.build.empty() ? "import" : "use");
+    out += std::format(", and {} for it to {}", kit.module, kit.build.empty() ? "import" : "use");
   }
   out += ". ";
   if (!kit.build.empty()) {
-    out += fmt::format("On Debian, it needs:\n  sudo apt-get install {}\n", kit.packages);
-    out += fmt::format("Build it, now and after each change:\n  {}\n", kit.build);
+    out += std::format("On Debian, it needs:\n  sudo apt-get install {}\n", kit.packages);
+    out += std::format("Build it, now and after each change:\n  {}\n", kit.build);
   }
-  return out + fmt::format("Grade it, and it tells you what to write next:\n  {}\n",
+  return out + std::format("Grade it, and it tells you what to write next:\n  {}\n",
                            gradeCommandOf(kit, options));
 }
 
@@ -161,8 +162,8 @@ std::string writeOwnFile(std::string text, std::string_view stem, std::string_vi
       ending == ".html" ? "<!-- Written by raftlab grade. -->\n" : "# Written by raftlab grade.\n";
   text.insert(0, header);
   for (std::uint64_t number = 1;; ++number) {
-    const std::string name = number == 1 ? fmt::format("{}{}", stem, ending)
-                                         : fmt::format("{}-{}{}", stem, number, ending);
+    const std::string name = number == 1 ? std::format("{}{}", stem, ending)
+                                         : std::format("{}-{}{}", stem, number, ending);
     const auto hasName = [&](const OutputFile& each) { return isSameFile(name, each.path); };
     if (std::ranges::any_of(outputFilesOf(options), hasName)) continue;
     std::error_code error;

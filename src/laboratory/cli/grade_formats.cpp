@@ -1,5 +1,6 @@
 // The results of `raftlab grade` for programs: JSON, JUnit's XML and Gradescope's JSON.
 #include <chrono>
+#include <format>
 
 #include <nlohmann/json.hpp>
 
@@ -72,7 +73,7 @@ std::string asciiTextOf(const Json& json) {
 // Why a test has no point. Empty if it has passed.
 std::string feedbackOn(const autograder::TestResult& test, const Graded& graded) {
   if (test.finding) {
-    return fmt::format("{}\nTo repeat it, grade with --topic {} --seeds {}{}\n",
+    return std::format("{}\nTo repeat it, grade with --topic {} --seeds {}{}\n",
                        findingText(*test.finding, {}), test.name, test.seed,
                        graded.fair ? " --fair" : "");
   }
@@ -137,23 +138,23 @@ std::string junitCounts(const std::vector<JunitCase>& cases) {
   const auto count = [&](const char* element) {
     return std::ranges::count(cases, element, &JunitCase::element);
   };
-  return fmt::format(R"(tests="{}" failures="{}" errors="{}" skipped="{}")", cases.size(),
+  return std::format(R"(tests="{}" failures="{}" errors="{}" skipped="{}")", cases.size(),
                      count("failure"), count("error"), count("skipped"));
 }
 
 std::string junitPoints(int points, int maxPoints) {
-  return fmt::format(R"(<properties><property name="points" value="{}"/>)"
+  return std::format(R"(<properties><property name="points" value="{}"/>)"
                      R"(<property name="maxPoints" value="{}"/></properties>)",
                      points, maxPoints);
 }
 
 std::string junitCase(const std::string& part, const JunitCase& each) {
   std::string out =
-      fmt::format("    <testcase classname=\"{}\" name=\"{}\">\n", forXml(part), forXml(each.name));
+      std::format("    <testcase classname=\"{}\" name=\"{}\">\n", forXml(part), forXml(each.name));
   // The outcome comes first, for readers that look only at the first child.
   if (!each.element.empty()) {
     const std::string type = each.type.empty() ? "" : " type=\"" + forXml(each.type) + "\"";
-    out += fmt::format("      <{0} message=\"{1}\"{2}>{3}</{0}>\n", each.element,
+    out += std::format("      <{0} message=\"{1}\"{2}>{3}</{0}>\n", each.element,
                        forXml(each.message), type, forXml(each.text));
   }
   return out + "      " + junitPoints(each.points, each.maxPoints) + "\n    </testcase>\n";
@@ -168,7 +169,7 @@ std::string junitSuite(const std::string& part, const std::vector<JunitCase>& ca
     points += each.points;
     maxPoints += each.maxPoints;
   }
-  return fmt::format("  <testsuite name=\"{}\" {}>\n    {}\n{}  </testsuite>\n", forXml(part),
+  return std::format("  <testsuite name=\"{}\" {}>\n    {}\n{}  </testsuite>\n", forXml(part),
                      junitCounts(cases), junitPoints(points, maxPoints), body);
 }
 
@@ -242,7 +243,7 @@ std::string gradedAsJunit(const Graded& graded) {
     suites += junitSuite(part, cases);
     all.insert(all.end(), cases.begin(), cases.end());
   }
-  return fmt::format(
+  return std::format(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
       "<testsuites name=\"raftlab grade\" {}>\n{}</testsuites>\n",
       junitCounts(all), suites);

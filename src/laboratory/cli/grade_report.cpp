@@ -1,5 +1,6 @@
 // The report of `raftlab grade` for a terminal.
 #include <algorithm>
+#include <format>
 
 #include "cli/grading.h"
 #include "trace/notation.h"
@@ -45,10 +46,10 @@ std::string levelText(const autograder::Report& report, const Options& options) 
                                          : "commands, state and messages";
   const Seeds seeds = seedsToGrade(options);
   const std::string runs = !options.replay.empty()     ? "Replay of " + options.replay
-                           : seeds.first == seeds.last ? fmt::format("Seed {}", seeds.first)
+                           : seeds.first == seeds.last ? std::format("Seed {}", seeds.first)
                                                        : "Seeds " + textOf({seeds});
   return paragraph(
-      fmt::format("Level {}: the grader sees your program's {}. {}.", report.level, seen, runs),
+      std::format("Level {}: the grader sees your program's {}. {}.", report.level, seen, runs),
       options);
 }
 
@@ -90,9 +91,9 @@ std::string testsText(const autograder::Report& report, const Options& options) 
     if (std::exchange(part, test.part) != test.part) {
       out += options.style().bold(oneLine(headingOf(part), options)) + "\n";
     }
-    const std::string word = fmt::format("{:{}}", outcomeWord(test.outcome), words);
+    const std::string word = std::format("{:{}}", outcomeWord(test.outcome), words);
     const std::string head =
-        fmt::format("  {}  {:{}}  ", inColourOf(test.outcome, word, options.style()),
+        std::format("  {}  {:{}}  ", inColourOf(test.outcome, word, options.style()),
                     oneLine(test.name, options), names);
     out += hanging(head, indent, test.title.empty() ? test.name : test.title, options);
     out += hanging(std::string(indent, ' '), indent, test.note, options);
@@ -110,7 +111,7 @@ std::string tallyText(const Graded& graded, const Options& options) {
   std::string out = text::counted(countOf(report, Passed), "test") + " passed";
   for (const autograder::Outcome outcome : {Failed, Inconclusive, Skipped}) {
     const std::uint64_t count = countOf(report, outcome);
-    if (count != 0) out += fmt::format(", {} {}", count, outcomeWord(outcome));
+    if (count != 0) out += std::format(", {} {}", count, outcomeWord(outcome));
   }
   const Style style = options.style();
   switch (gradeOf(graded)) {
@@ -160,14 +161,14 @@ std::string passText(const autograder::Report& report, const Options& options) {
   std::string out;
   if (ranPaper) {
     out = boldParagraph(
-        fmt::format(
+        std::format(
             "{} keeps the rules of Figure 2 in these runs, as far as level {} shows them{}.",
             options.topic.empty() ? "It" : "Your program", report.level,
             report.notes.empty() ? "" : ", and apart from the notes above"),
         options);
   }
   if (const std::uint64_t skipped = countOf(report, autograder::Outcome::Skipped); skipped != 0) {
-    out += paragraph(fmt::format("{} skipped, so these runs show less.",
+    out += paragraph(std::format("{} skipped, so these runs show less.",
                                  text::counted(skipped, "test was", "tests were")),
                      options);
   }
@@ -195,7 +196,7 @@ std::string eventsText(const std::vector<autograder::StoryLine>& events, const O
     times = std::max(times, trace::text(each.time).size());
   std::string out;
   for (const autograder::StoryLine& each : events) {
-    out += hanging(fmt::format("  {:>{}}  ", trace::text(each.time), times), times + 4,
+    out += hanging(std::format("  {:>{}}  ", trace::text(each.time), times), times + 4,
                    each.sentence, options);
   }
   return out.empty() ? out : "\n" + heading + ":\n" + out;
@@ -217,7 +218,7 @@ std::string_view outcomeWord(autograder::Outcome outcome) {
 std::string findingText(const autograder::Finding& finding, const Options& options) {
   std::string out = boldParagraph(finding.sentence, options) + paragraph(finding.advice, options);
   if (!finding.section.empty()) {
-    out += paragraph(fmt::format("Rule: {} ({})", finding.rule, finding.section), options);
+    out += paragraph(std::format("Rule: {} ({})", finding.rule, finding.section), options);
   }
   if (!finding.stderrTail.empty()) out += "\nIts last lines of standard error:\n";
   for (const std::string& line : finding.stderrTail) out += "  " + oneLine(line, options) + "\n";
@@ -229,7 +230,7 @@ std::string failureText(const autograder::Failure& failure, const Graded& graded
   std::string out = findingText(failure.record.finding.value_or(autograder::Finding{}), options);
   out += eventsText(graded.events, options) + "\n";
   if (failure.scenario.empty() && options.replay.empty()) {
-    if (!graded.file.empty()) out += fmt::format("All lines of this run are in {}.\n", graded.file);
+    if (!graded.file.empty()) out += std::format("All lines of this run are in {}.\n", graded.file);
     out += "To try the same seed again:\n";
   } else {
     out += "To repeat it:\n";

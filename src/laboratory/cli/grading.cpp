@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
+#include <format>
 #include <sstream>
 #include <system_error>
 
@@ -40,7 +41,7 @@ void noteTimeLimit(autograder::Report& report, Duration limit) {
   for (autograder::TestResult& test : report.tests) {
     if (test.outcome != autograder::Outcome::NotRun) continue;
     test.note =
-        fmt::format("Grading reached its time limit of {} {}. An unfinished test earns no point.",
+        std::format("Grading reached its time limit of {} {}. An unfinished test earns no point.",
                     autograder::spanText(limit), when);
   }
 }
@@ -123,7 +124,7 @@ autograder::Replayed runGrader(const Options& options, const std::optional<std::
     if (error.code() == std::errc::resource_unavailable_try_again) throw;  // catchLackOfMemory()
     out.report.cannotStart = {
         .rule = "protocol",
-        .sentence = fmt::format("The servers get no temporary directories: {}.", error.what()),
+        .sentence = std::format("The servers get no temporary directories: {}.", error.what()),
         .advice = "Set TMPDIR to a writable directory on a disk with free space."};
   }
   if (options.time && out.report.interrupted && !interrupted()) {
@@ -183,7 +184,7 @@ bool writeGradedPage(Graded& graded, const autograder::Record& replayed, const s
       failure ? failure->scenario.empty() || !options.watch.empty() : !graded.story.empty();
   if (report.cannotStart || (options.html.empty() && !isDue)) return true;
   if (!failure && replayed.events.empty()) {
-    graded.fileNotes.push_back(fmt::format(
+    graded.fileNotes.push_back(std::format(
         "{} is not written: there is no failed run to show. Try --watch election.", options.html));
     return true;
   }
@@ -199,7 +200,7 @@ bool writeGradedPage(Graded& graded, const autograder::Record& replayed, const s
           ? options.html
           : writeOwnFile(page, failure ? "failure" : options.watch, ".html", options);
   if (!file.empty())
-    graded.fileNotes.push_back(fmt::format("To watch the run, open {} in a browser.", file));
+    graded.fileNotes.push_back(std::format("To watch the run, open {} in a browser.", file));
   return true;
 }
 
@@ -253,7 +254,7 @@ Grade gradeOf(const Graded& graded) {
 
 std::string strictSentence(const Graded& graded) {
   if (!failsByNotesAlone(graded)) return {};
-  return fmt::format("No test failed, but the program got {}, and --strict allows none.",
+  return std::format("No test failed, but the program got {}, and --strict allows none.",
                      text::counted(graded.report.notes.size(), "note"));
 }
 

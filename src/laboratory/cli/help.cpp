@@ -1,5 +1,6 @@
 // The help as a man page.
 #include <cctype>
+#include <format>
 #include <sstream>
 
 #include "cli/command_line.h"
@@ -152,7 +153,7 @@ std::string manPage(const CLI::App& app) {
   std::string name = app.get_description();  // "Raftlab: watch a cluster."
   if (const std::size_t colon = name.find(": "); colon != name.npos) name.erase(0, colon + 2);
   if (name.ends_with('.')) name.pop_back();
-  std::string out = fmt::format(
+  std::string out = std::format(
       ".\\\" Written by `raftlab help --man`, of the words of `raftlab --help`.\n"
       ".TH RAFTLAB 1 \"{}\" \"Raftlab {}\" \"User Commands\"\n"
       ".SH NAME\nraftlab \\- {}\n.SH SYNOPSIS\n",

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
+#include <format>
 
 #include "cli/fact_words.h"
 #include "cli/json_line.h"
@@ -23,9 +24,9 @@ using Clock = std::chrono::steady_clock;
 // "1 h 23 min", "4 min 5 s", "7.3 s".
 std::string longTime(Duration time) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(time).count();
-  if (seconds >= 3600) return fmt::format("{} h {} min", seconds / 3600, seconds / 60 % 60);
-  if (seconds >= 60) return fmt::format("{} min {} s", seconds / 60, seconds % 60);
-  return fmt::format("{:.1f} s", static_cast<double>(time.count()) / 1e6);
+  if (seconds >= 3600) return std::format("{} h {} min", seconds / 3600, seconds / 60 % 60);
+  if (seconds >= 60) return std::format("{} min {} s", seconds / 60, seconds % 60);
+  return std::format("{:.1f} s", static_cast<double>(time.count()) / 1e6);
 }
 
 // The places of the kinds of facts that no counted run had. A hunt cannot have found a mistake in
@@ -45,18 +46,18 @@ std::string missingText(const hunt::Coverage& coverage) {
     words.emplace_back(factInWords(place));
   }
   if (words.empty()) return {};
-  return wrapped(fmt::format("never met in the sample of every {}th run: {}", coverage.sampled,
+  return wrapped(std::format("never met in the sample of every {}th run: {}", coverage.sampled,
                              text::orList(words)),
                  terminalWidth(80));
 }
 
 std::string coverageText(const hunt::Coverage& coverage) {
   constexpr const char* row = "{:24}{:>14}{:>12}  {}\n";
-  std::string out = fmt::format("\ncounted in every {}th run:\n", coverage.sampled) +
-                    fmt::format(row, "fact", "times", "in runs", "meaning");
+  std::string out = std::format("\ncounted in every {}th run:\n", coverage.sampled) +
+                    std::format(row, "fact", "times", "in runs", "meaning");
   for (std::size_t i = 0; i < coverage.kinds; ++i) {
     if (coverage.told[i] == 0) continue;
-    out += fmt::format(row, trace::kindName(i), coverage.told[i], coverage.runs[i], factInWords(i));
+    out += std::format(row, trace::kindName(i), coverage.told[i], coverage.runs[i], factInWords(i));
   }
   return out + missingText(coverage);
 }
@@ -80,7 +81,7 @@ nlohmann::ordered_json tallyAsJson(const hunt::Tally& tally) {
 std::string findsText(const hunt::Tally& tally, const Style& style) {
   std::string out;
   for (const hunt::FindingClass& kind : tally.findings) {
-    out += fmt::format("{} {} in {}, first with seed {} at {}: {}\n", style.bad("✗"),
+    out += std::format("{} {} in {}, first with seed {} at {}: {}\n", style.bad("✗"),
                        printable(kind.finding.kind), trace::counted(kind.count, "run"), kind.seed,
                        trace::text(kind.finding.time), printable(kind.finding.sentence));
   }
@@ -90,7 +91,7 @@ std::string findsText(const hunt::Tally& tally, const Style& style) {
 std::string totals(const hunt::Tally& tally) {
   std::vector<Seeds> seeds;
   for (const auto& [first, last] : tally.seeds) seeds.push_back({first, last});
-  return fmt::format("seeds {}: {}, {}, {} simulated", textOf(std::move(seeds)),
+  return std::format("seeds {}: {}, {}, {} simulated", textOf(std::move(seeds)),
                      trace::counted(tally.runs, "run"), trace::counted(tally.events, "event"),
                      longTime(tally.simulated));
 }
@@ -110,7 +111,7 @@ int exitCodeOf(const hunt::Tally& tally) {
 std::string fileNameOf(const hunt::FindingClass& kind) {
   std::string name = kind.finding.kind;
   std::ranges::replace_if(name, [](unsigned char c) { return !std::isalnum(c); }, '-');
-  return fmt::format("{}-{}.yaml", name, kind.seed);
+  return std::format("{}-{}.yaml", name, kind.seed);
 }
 
 class Hunting {
@@ -145,7 +146,7 @@ class Hunting {
     }
     if (!isWritten) return exitBadInput;
     if (interrupted() && tally.runs <= last - first && (options_.seeds || !options_.time)) {
-      say(fmt::format("interrupted: seeds {}..{} are not hunted\n", first + tally.runs, last));
+      say(std::format("interrupted: seeds {}..{} are not hunted\n", first + tally.runs, last));
     }
     say(conclusionText(tally, style_));
     return interrupted() ? exitInterrupted : exitCodeOf(tally);
@@ -161,7 +162,7 @@ class Hunting {
   bool writeRecord(const hunt::Tally& tally) const {
     if (options_.out.empty() || tally.seeds.empty()) return true;
     const auto [from, to] = tally.seeds[0];
-    const fs::path path = fs::path(options_.out) / fmt::format("seeds-{}-{}.json", from, to);
+    const fs::path path = fs::path(options_.out) / std::format("seeds-{}-{}.json", from, to);
     return writeFile(path, hunt::textOf(tally));
   }
 
@@ -185,7 +186,7 @@ class Hunting {
 
   std::string summary(const hunt::Tally& tally) const {
     const auto spent = std::chrono::duration_cast<Duration>(Clock::now() - begun_);
-    return fmt::format("{}, in {} ({:.0f} runs a second)\n", totals(tally), longTime(spent),
+    return std::format("{}, in {} ({:.0f} runs a second)\n", totals(tally), longTime(spent),
                        rate(tally.runs)) +
            missingText(tally.coverage) + "\n" + findsText(tally, style_);
   }
@@ -198,7 +199,7 @@ class Hunting {
         whole, kind.finding, {.threads = scenario::cores(), .stop = [] { return interrupted(); }});
     const std::string text =
         scenario::textOf(hunt::described(shrunk, kind.seed, whole.steps.size()));
-    say(fmt::format("\n{}, seed {}: shrunk from {} to {} in {}\n", kind.finding.kind, kind.seed,
+    say(std::format("\n{}, seed {}: shrunk from {} to {} in {}\n", kind.finding.kind, kind.seed,
                     trace::counted(whole.steps.size(), "step"), shrunk.scenario.steps.size(),
                     trace::counted(shrunk.runs, "run")));
     findings_.push_back({{"kind", kind.finding.kind},
@@ -215,7 +216,7 @@ class Hunting {
     const fs::path path = fs::path(options_.out) / fileNameOf(kind);
     if (!writeFile(path, text)) return false;
     findings_.back()["file"] = path.string();
-    sayExactly(fmt::format("see: {} run {}\n", options_.program, printable(path.string())));
+    sayExactly(std::format("see: {} run {}\n", options_.program, printable(path.string())));
     return true;
   }
 

@@ -1,9 +1,9 @@
 // The lab: a page that runs scenarios in any browser.
 
 #include <algorithm>
+#include <format>
 #include <optional>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "cli/browser.h"
@@ -72,7 +72,7 @@ int lab(const Options& options) {
   const std::string html = page::htmlOf("Raftlab", scenariosOf(scenarios), *lab);
   if (!writeFile(*path, html)) return exitBadInput;
   const bool opened = opens && openInBrowser(*path);
-  print(fmt::format("{}: {} KB; {}\n", printable(*path), (html.size() + 1023) / 1024,
+  print(std::format("{}: {} KB; {}\n", printable(*path), (html.size() + 1023) / 1024,
                     opened ? "a browser opens it" : "open it in a browser"));
   return exitHolds;
 }

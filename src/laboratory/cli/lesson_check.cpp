@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
+#include <format>
 
 #include "check/bytes.h"
 #include "cli/play.h"
@@ -99,7 +100,7 @@ LessonRow playLesson(const scenario::Scenario& lesson, std::vector<scenario::Ste
       play(run, nullptr, [&] { return std::chrono::steady_clock::now() < end; });
   const scenario::Result& result = outcome.result;
   if (result.forbidden) {
-    return {.detail = fmt::format("line {}: the lesson does not allow '{}'",
+    return {.detail = std::format("line {}: the lesson does not allow '{}'",
                                   result.forbidden->at.line, result.forbidden->key)};
   }
   if (!outcome.complete || !result.tooLarge.empty()) return {.detail = "the run is too long"};
@@ -108,7 +109,7 @@ LessonRow playLesson(const scenario::Scenario& lesson, std::vector<scenario::Ste
     if (impossible != lacking.end()) lacking.erase(impossible);
   }
   if (!lacking.empty()) {
-    return {.detail = fmt::format("the lesson's step at {} was changed or removed: restore it",
+    return {.detail = std::format("the lesson's step at {} was changed or removed: restore it",
                                   trace::text(lacking.front().time.value_or(Time())))};
   }
   if (!result.solved) return {.detail = "the added steps do not reach the lesson's goal"};
@@ -127,7 +128,7 @@ LessonRow judgeSubmission(const Loaded& original, const scenario::Scenario& subm
   for (const scenario::Step& step : added) {
     for (const scenario::Action& action : step.actions) {
       if (!repeatsCommand(original.text, action)) continue;
-      return {.detail = fmt::format("line {}: proposes a command of the lesson: expected a new one",
+      return {.detail = std::format("line {}: proposes a command of the lesson: expected a new one",
                                     action.at.line)};
     }
     addToLesson(lesson, step);
@@ -156,12 +157,12 @@ LessonRow checkSubmission(const std::filesystem::path& path, const std::vector<L
   if (!bytes.wrong().empty()) return {.detail = bytes.wrong()};
   if (content.size() > maxSubmissionBytes) {
     return {.detail =
-                fmt::format("is too long: expected at most {} KB", maxSubmissionBytes / 1000)};
+                std::format("is too long: expected at most {} KB", maxSubmissionBytes / 1000)};
   }
   const scenario::Read read = scenario::readYaml(content);
   if (!read.scenario) {
     const scenario::Mistake& first = read.mistakes.front();
-    return {.detail = fmt::format("line {}: {}", first.at.line, first.message)};
+    return {.detail = std::format("line {}: {}", first.at.line, first.message)};
   }
   const scenario::Scenario& submitted = *read.scenario;
   const auto lesson = std::ranges::find(lessons, submitted.title,
@@ -215,16 +216,16 @@ int checkLessons(const Options& options) {
   };
   std::size_t width = 4;
   for (const auto& file : files) width = std::max<std::size_t>(width, trace::columns(nameOf(file)));
-  print(fmt::format("solved  lesson  {:{}}  detail\n", "file", width));
+  print(std::format("solved  lesson  {:{}}  detail\n", "file", width));
   std::size_t solved = 0;
   for (const auto& file : files) {
     const LessonRow row = checkSubmission(file, lessons);
     if (interrupted()) return exitInterrupted;
     solved += row.solved ? 1 : 0;
-    print(fmt::format("{:6}  {:6}  {:{}}  {}\n", row.solved ? "yes" : "no", row.lesson,
+    print(std::format("{:6}  {:6}  {:{}}  {}\n", row.solved ? "yes" : "no", row.lesson,
                       nameOf(file), width, tableCell(row.detail)));
   }
-  print(fmt::format("{} of {} solved\n", solved, files.size()));
+  print(std::format("{} of {} solved\n", solved, files.size()));
   return solved == files.size() ? exitHolds : exitFails;
 }
 

@@ -3,15 +3,16 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include "scenario/language/words.h"
 #include "scenario/yaml.h"
 #include "trace/notation.h"
 
 #ifdef __linux__
+#include <format>
+
 #include <sys/auxv.h>
+
+#include "text/text.h"
 #endif
 
 namespace raft::cli {
@@ -163,7 +164,7 @@ std::string lineOf(const std::string& text, std::uint32_t number) {
 std::string mistakeText(const std::string& path, const scenario::Mistake& mistake,
                         std::string line) {
   const Style style{wantsColour(stderr)};
-  std::string out = fmt::format("{}:{}:{}: {}\n", printable(path), mistake.at.line,
+  std::string out = std::format("{}:{}:{}: {}\n", printable(path), mistake.at.line,
                                 mistake.at.column, printable(mistake.message));
   std::replace(line.begin(), line.end(), '\t', ' ');
   while (!line.empty() && line.back() == '\r') line.pop_back();
@@ -171,7 +172,7 @@ std::string mistakeText(const std::string& path, const scenario::Mistake& mistak
   const std::string number = std::to_string(mistake.at.line);
   const std::size_t before = std::min<std::size_t>(mistake.at.column - 1, line.size());
   const std::size_t pad = number.size() + 3 + trace::columns(printable(line.substr(0, before)));
-  return out + fmt::format("  {} {} {}\n  {}{}\n", number, style.faint("|"), printable(line),
+  return out + std::format("  {} {} {}\n  {}{}\n", number, style.faint("|"), printable(line),
                            std::string(pad, ' '), style.bad("^"));
 }
 
@@ -184,7 +185,7 @@ std::string mistakesText(const std::string& path, const std::string& text,
     out += mistakeText(path, mistakes[i], line);
   }
   if (mistakes.size() <= most) return out;
-  return out + fmt::format("{}: and {}\n", printable(path),
+  return out + std::format("{}: and {}\n", printable(path),
                            trace::counted(mistakes.size() - most, "more mistake"));
 }
 
@@ -235,8 +236,7 @@ std::vector<std::string> findOne(const std::vector<std::string>& arguments) {
   if (found.missing != 0) return {};
   if (found.files.size() == 1) return found.files;
   refuse("{} names {} scenarios: expected one, such as {}",
-         scenario::quoted(fmt::format("{}", fmt::join(arguments, " "))), found.files.size(),
-         found.files[0]);
+         scenario::quoted(text::joined(arguments, " ")), found.files.size(), found.files[0]);
   return {};
 }
 

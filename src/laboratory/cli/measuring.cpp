@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <format>
 #include <unordered_map>
 
 #include "cli/load.h"
@@ -28,15 +29,15 @@ std::optional<scenario::Mistake> whatIsWrong(const scenario::Measure& measure,
                                              std::uint64_t runs) {
   const Distribution times(curve);
   const std::string name = scenario::quoted(measure.name);
-  const std::string all = runs == 1 ? "in this run" : fmt::format("in any of {} runs", runs);
+  const std::string all = runs == 1 ? "in this run" : std::format("in any of {} runs", runs);
   const scenario::Position begin = measure.from.empty() ? measure.at : measure.from[0].at;
   if (times.count() == 0 && measure.what == scenario::Measure::What::Requests) {
-    return {{begin, fmt::format("no client makes a request for {} {}: expected one between its "
+    return {{begin, std::format("no client makes a request for {} {}: expected one between its "
                                 "beginning and its end",
                                 name, all)}};
   }
   if (times.count() == 0) {
-    return {{begin, fmt::format("{} never begins {}: expected a condition that comes to hold", name,
+    return {{begin, std::format("{} never begins {}: expected a condition that comes to hold", name,
                                 all)}};
   }
   if (measure.until.empty() || measure.what != scenario::Measure::What::Duration) return {};
@@ -45,7 +46,7 @@ std::optional<scenario::Mistake> whatIsWrong(const scenario::Measure& measure,
       measure.held != Duration(0) || (!times.values().empty() && times.values().back() > 0);
   if (someLater || !endCameFirst) return {};
   return {{measure.until[0].at,
-           fmt::format("the end of {} comes before its beginning, and never after it {}: expected "
+           std::format("the end of {} comes before its beginning, and never after it {}: expected "
                        "a condition that comes to hold after '{}'",
                        name, all,
                        measure.from.empty() ? "the beginning of the run" : measure.from[0].text)}};
@@ -78,11 +79,11 @@ std::string distancesText(const std::vector<measure::Curve>& curves,
     const Distribution one(each), two(*other->second);
     if (one.count() * two.count() == 0) continue;
     const measure::Distance distance = measure::distance(one, two);
-    out += fmt::format("{}: the shares differ by up to {:.1f} %, at {} {}\n", printable(each.name),
+    out += std::format("{}: the shares differ by up to {:.1f} %, at {} {}\n", printable(each.name),
                        100 * distance.share, measure::numberText(distance.at), each.unit);
   }
   if (!others.empty() && out.empty()) {
-    return fmt::format("{} has no curve with the name and the unit of one of these\n",
+    return std::format("{} has no curve with the name and the unit of one of these\n",
                        printable(file));
   }
   return out;
@@ -119,13 +120,13 @@ bool show(const std::vector<measure::Curve>& curves, const std::vector<measure::
       }
       const std::uint64_t missing = Distribution(each).neverBegan();
       if (missing == 0) continue;
-      out += fmt::format("{} never began in {}\n", printable(each.name),
+      out += std::format("{} never began in {}\n", printable(each.name),
                          trace::counted(missing, "run"));
     }
     for (const measure::Chart& each : charts) {
       out += "\n" + measure::plotOf(each, options.width, options.ascii);
     }
-    out += fmt::format("\n{}seeds {}\n", distancesText(curves, others, options.compare),
+    out += std::format("\n{}seeds {}\n", distancesText(curves, others, options.compare),
                        textOf(std::move(seeds)));
     print(options.ascii ? inAscii(out) : out);
   }
@@ -161,7 +162,7 @@ class Measuring {
     if (!show(curves, others, loaded_.scenario.title, options_)) return exitBadInput;
     printError(failed);
     if (done_ < all) {
-      printError(fmt::format("interrupted after {} of {} runs\n", done_, all));
+      printError(std::format("interrupted after {} of {} runs\n", done_, all));
       return exitInterrupted;
     }
     return failed.empty() ? exitHolds : exitFails;
@@ -209,7 +210,7 @@ class Measuring {
   std::string failures(const measure::Variant& variant, const Samples& samples) const {
     if (samples.failed.empty()) return {};
     const std::string with = variant.name.empty() ? "" : " with " + variant.name;
-    return fmt::format("{} failed{}; see: raftlab run {} --seed {}\n",
+    return std::format("{} failed{}; see: raftlab run {} --seed {}\n",
                        trace::counted(samples.failed.size(), "run"), printable(with),
                        printable(loaded_.path), samples.failed[0]);
   }
@@ -265,7 +266,7 @@ std::string textOf(std::vector<Seeds> ranges) {
     while (++i < ranges.size() && ranges[i].first <= all.last + 1) {
       all.last = std::max(all.last, ranges[i].last);
     }
-    out += fmt::format("{}{}..{}", out.empty() ? "" : ", ", all.first, all.last);
+    out += std::format("{}{}..{}", out.empty() ? "" : ", ", all.first, all.last);
   }
   return out;
 }

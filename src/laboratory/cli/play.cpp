@@ -1,9 +1,8 @@
 #include "cli/play.h"
 
 #include <algorithm>
+#include <format>
 #include <sstream>
-
-#include <fmt/ranges.h>
 
 #include "scenario/language/words.h"
 #include "scenario/run/assertions.h"
@@ -26,7 +25,7 @@ std::string allHold(std::uint64_t expectations) {
   if (expectations == 0) return "nothing was violated";
   if (expectations == 1) return "the one expectation holds";
   if (expectations == 2) return "both expectations hold";
-  return fmt::format("all {} expectations hold", expectations);
+  return std::format("all {} expectations hold", expectations);
 }
 
 // "ElectionSafety is violated", "1 of 2 expectations failed", or both. Empty if neither is so.
@@ -38,14 +37,14 @@ std::string failedText(const scenario::Result& result) {
   }
   std::vector<std::string> parts;
   if (!result.failures.empty()) {
-    parts.push_back(fmt::format("{} of {} failed", result.failures.size(),
+    parts.push_back(std::format("{} of {} failed", result.failures.size(),
                                 trace::counted(result.expectations, "expectation")));
   }
   if (!properties.empty()) {
     parts.push_back(text::andList(properties) + (properties.size() == 1 ? " is" : " are") +
                     " violated");
   }
-  return fmt::format("{}", fmt::join(parts, ", and "));
+  return text::joined(parts, ", and ");
 }
 
 // Each violation, and the events before the first.
@@ -56,10 +55,10 @@ std::string violationText(const Loaded& loaded, const Outcome& outcome, const Op
   for (const trace::Fact& fact : outcome.ledThere) {
     std::string line =
         wrapped(options.shown(trace::sentence(fact, names)), std::max(options.width, 60u), 16);
-    led += line.replace(0, 16, fmt::format("{:>14}  ", trace::text(fact.time)));
+    led += line.replace(0, 16, std::format("{:>14}  ", trace::text(fact.time)));
   }
   for (const properties::Violation& violation : outcome.result.violations) {
-    out += fmt::format(
+    out += std::format(
         "{} is violated at {}: {}\n", options.style().bad(properties::nameOf(violation)),
         trace::text(violation.time), options.shown(properties::tell(violation, names)));
     if (!led.empty()) out += "  what led there:\n" + std::exchange(led, "");
@@ -68,7 +67,7 @@ std::string violationText(const Loaded& loaded, const Outcome& outcome, const Op
   // With such settings, a violation is not Raft's fault.
   for (const scenario::Mistake& warning : loaded.scenario.warnings) {
     if (outcome.result.violations.empty()) break;
-    out += fmt::format("{}:{}:{}: {}\n\n", loaded.path, warning.at.line, warning.at.column,
+    out += std::format("{}:{}:{}: {}\n\n", loaded.path, warning.at.line, warning.at.column,
                        options.shown(warning.message));
   }
   return out;
@@ -102,7 +101,7 @@ int refuseRun(const Loaded& loaded, std::uint64_t seed, const std::string& why) 
 bool isRefused(const Loaded& loaded, const scenario::Result& result) {
   if (result.tooLarge.empty()) return false;
   refuseRun(loaded, result.seed,
-            fmt::format("stopped at {}: {}", trace::text(result.end), result.tooLarge));
+            std::format("stopped at {}: {}", trace::text(result.end), result.tooLarge));
   return true;
 }
 
@@ -111,7 +110,7 @@ std::string verdict(const Outcome& outcome, const Options& options) {
   const scenario::Result& result = outcome.result;
   if (!outcome.complete) {
     return style.bad("interrupted") +
-           fmt::format(" at {}: {} so far\n", scenario::durationText(result.end),
+           std::format(" at {}: {} so far\n", scenario::durationText(result.end),
                        result.passed() ? "nothing failed" : options.shown(failedText(result)));
   }
   std::string out;
@@ -120,13 +119,13 @@ std::string verdict(const Outcome& outcome, const Options& options) {
   } else {
     out = style.good(options.shown("✓ " + allHold(result.expectations)));
     if (result.stepsLeft != 0) {
-      out += fmt::format(" so far: {} not reached", trace::counted(result.stepsLeft, "step"));
+      out += std::format(" so far: {} not reached", trace::counted(result.stepsLeft, "step"));
     } else if (result.expectations == 0) {
       out += ", and nothing else was expected";
     }
   }
   const std::string rest =
-      fmt::format(" (seed {}, {}, {})", result.seed, trace::counted(result.events, "event"),
+      std::format(" (seed {}, {}, {})", result.seed, trace::counted(result.events, "event"),
                   scenario::durationText(result.end));
   return out + style.faint(rest) + "\n";
 }
@@ -136,7 +135,7 @@ std::string taskText(const Loaded& loaded, const Outcome& outcome, const std::st
   const scenario::Result& result = outcome.result;
   if (result.solved) return prefix + "task: solved at " + trace::text(*result.solved) + "\n";
   if (!result.forbidden) return prefix + "task: not solved\n";
-  return fmt::format("{}task: not solved: `{}` in line {} is not allowed; expected {}\n", prefix,
+  return std::format("{}task: not solved: `{}` in line {} is not allowed; expected {}\n", prefix,
                      result.forbidden->key, result.forbidden->at.line,
                      scenario::orList(loaded.scenario.task->allowed));
 }
@@ -156,7 +155,7 @@ std::string failureText(const Loaded& loaded, const Outcome& outcome, const Opti
     }
   };
   for (const scenario::Failure& failure : outcome.result.failures) {
-    out += fmt::format("{}:{}:{}: at {}, expected: {}\n", loaded.path, failure.at.line,
+    out += std::format("{}:{}:{}: at {}, expected: {}\n", loaded.path, failure.at.line,
                        failure.at.column, trace::text(failure.time),
                        options.style().bold(options.shown(failure.expected)));
     part("but", linesOf(failure.instead));

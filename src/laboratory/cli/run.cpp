@@ -1,4 +1,6 @@
 // `raftlab run`: one scenario after another, as stories, JSON lines, diagrams or a page.
+#include <format>
+
 #include "cli/play.h"
 #include "cli/quantities.h"
 #include "cli/tell.h"
@@ -15,7 +17,7 @@ using scenario::Run;
 // Returns the diagram. Prints a warning if Mermaid will refuse it.
 std::string warnedIfLong(std::string diagram) {
   if (const std::size_t length = page::mermaidLength(diagram); length > page::mostMermaidLength) {
-    printError(fmt::format(
+    printError(std::format(
         "raftlab: warning: the diagram has {} characters, and Mermaid draws at most {}: choose a "
         "shorter stretch, such as --mermaid 0ms..100ms\n",
         length, page::mostMermaidLength));
@@ -82,7 +84,7 @@ int writePage(const std::vector<Loaded>& scenarios, const Options& options) {
   }
   const std::string page = page::htmlOf(titleOf(scenarios[0]) + " · Raftlab", runs);
   if (!writeFile(options.html, page, "--html: ")) return exitBadInput;
-  print(fmt::format("{}{}: {} KB; open it in a browser\n", outcomes, options.html,
+  print(std::format("{}{}: {} KB; open it in a browser\n", outcomes, options.html,
                     (page.size() + 1023) / 1024));
   return code;
 }

@@ -1,3 +1,5 @@
+#include <format>
+
 #include <nlohmann/json.hpp>
 
 #include "cli/play.h"
@@ -19,7 +21,7 @@ hunt::Finding failureOf(const scenario::Result& result) {
             .time = first.time};
   }
   const scenario::Failure& first = result.failures[0];
-  return {.kind = fmt::format("line {}, expected: {}", first.at.line, first.expected),
+  return {.kind = std::format("line {}, expected: {}", first.at.line, first.expected),
           .time = first.time};
 }
 
@@ -41,11 +43,11 @@ std::string jsonLine(const std::string& path, const scenario::Result& result) {
 constexpr std::string_view csvHeader = "scenario,seed,passed,end,events,time,failure\n";
 
 std::string csvLine(const std::string& path, const scenario::Result& result) {
-  const std::string begin = fmt::format("{},{},{},{},{},", measure::csvField(path), result.seed,
+  const std::string begin = std::format("{},{},{},{},{},", measure::csvField(path), result.seed,
                                         result.passed(), result.end.count(), result.events);
   if (result.passed()) return begin + ",\n";
   const hunt::Finding failure = failureOf(result);
-  return begin + fmt::format("{},{}\n", failure.time.count(), measure::csvField(failure.kind));
+  return begin + std::format("{},{}\n", failure.time.count(), measure::csvField(failure.kind));
 }
 
 // The jobs are (scenario, seed), the seeds of a scenario one after another.
@@ -103,7 +105,7 @@ class Sweep {
       hunt::add(failures_[job / seeds_], {.finding = failureOf(result), .seed = result.seed});
     } else if (!options_.quiet && !options_.json) {
       line =
-          fmt::format("{} {} seed {}: {}, {}\n", style_.good(options_.shown("✓")), path,
+          std::format("{} {} seed {}: {}, {}\n", style_.good(options_.shown("✓")), path,
                       result.seed, trace::counted(result.events, "event"), trace::text(result.end));
     }
     const bool isLast = job % seeds_ == seeds_ - 1 && !options_.json;
@@ -115,7 +117,7 @@ class Sweep {
     std::string lines;
     for (const hunt::FindingClass& each : failures_[scenario]) {
       const auto& [what, sentence, time] = each.finding;
-      lines += fmt::format(
+      lines += std::format(
           "{} {} seed {}: at {}, {}{}\n", style_.bad(options_.shown("✗")),
           scenarios_[scenario].path, each.seed, trace::text(time), options_.shown(what + sentence),
           each.count > 1 ? "; so at " + trace::counted(each.count - 1, "more seed") : "");
@@ -129,18 +131,18 @@ class Sweep {
       if (failures_[i].empty()) continue;
       std::uint64_t failed = 0;
       for (const hunt::FindingClass& each : failures_[i]) failed += each.count;
-      out += fmt::format("{}: {} of {} seeds failed; see: raftlab run {} --seed {}\n",
+      out += std::format("{}: {} of {} seeds failed; see: raftlab run {} --seed {}\n",
                          scenarios_[i].path, failed, std::min(seeds_, told - i * seeds_),
                          scenarios_[i].path, failures_[i][0].seed);
     }
     out +=
-        fmt::format("{}, seeds {}..{}: {}, {}: {}", trace::counted(scenarios_.size(), "scenario"),
+        std::format("{}, seeds {}..{}: {}, {}: {}", trace::counted(scenarios_.size(), "scenario"),
                     options_.seeds->first, options_.seeds->last, trace::counted(told, "run"),
                     trace::counted(events_, "event"),
                     failed_ == 0 ? style_.good("all as expected")
-                                 : style_.bad(fmt::format("{} failed", failed_)));
+                                 : style_.bad(std::format("{} failed", failed_)));
     if (told < jobs_) {
-      out += fmt::format("; {}, {} not run", tooLarge_ ? "stopped at a limit" : "interrupted",
+      out += std::format("; {}, {} not run", tooLarge_ ? "stopped at a limit" : "interrupted",
                          jobs_ - told);
     }
     if (tooLarge_ && told == 0) return exitBadInput;

@@ -1,5 +1,7 @@
 #include "cli/tell.h"
 
+#include <format>
+
 #include "trace/json.h"
 #include "trace/story.h"
 
@@ -110,10 +112,10 @@ int playAll(const std::vector<Loaded>& scenarios, const Options& options,
     if (stopped) break;
   }
   if (scenarios.size() > 1 && !options.json) {
-    print(fmt::format(
+    print(std::format(
         "{}{}: {}{}\n", options.quiet ? "" : "\n", trace::counted(played, "scenario"),
         failed == 0 ? style.good("all as expected") : style.bad(std::to_string(failed) + " failed"),
-        played < scenarios.size() ? fmt::format(", {} not played", scenarios.size() - played)
+        played < scenarios.size() ? std::format(", {} not played", scenarios.size() - played)
                                   : ""));
   }
   if (stopped) return exitInterrupted;

@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <format>
 
 #include <sys/ioctl.h>
 #include <unistd.h>
@@ -74,7 +75,7 @@ std::optional<std::string> readFile(const std::string& path, std::size_t most) {
   const std::string_view text = bytes.ahead(most + 1);  // a device may have no end
   std::string wrong = bytes.wrong();
   if (text.size() > most) {
-    wrong = fmt::format("is too long: expected at most {} MB", most / 1'000'000);
+    wrong = std::format("is too long: expected at most {} MB", most / 1'000'000);
   }
   if (interrupted()) wrong = "interrupted while it was read";
   if (wrong.empty()) return std::string(text);

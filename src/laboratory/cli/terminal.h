@@ -3,13 +3,12 @@
 #include <chrono>
 #include <cstdint>
 #include <cstdio>
+#include <format>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
-
-#include <fmt/format.h>
 
 #include "check/text.h"
 
@@ -37,17 +36,17 @@ void catchLackOfMemory();
 // Writes the whole text. If that is impossible, ends the program with a message.
 void print(std::string_view text);
 void printError(std::string_view text);
-// Prints a mistake in the command line, formatted as by fmt::format. Returns exitBadInput.
+// Prints a mistake in the command line, formatted as by std::format. Returns exitBadInput.
 template <class... Args>
-int refuse(fmt::format_string<Args...> sentence, Args&&... args) {
-  printError("raftlab: " + fmt::format(sentence, std::forward<Args>(args)...) + "\n");
+int refuse(std::format_string<Args...> sentence, Args&&... args) {
+  printError("raftlab: " + std::format(sentence, std::forward<Args>(args)...) + "\n");
   return exitBadInput;
 }
 
 // The same for a mistake in a file or a folder. Returns false.
 template <class... Args>
-bool blame(std::string_view path, fmt::format_string<Args...> sentence, Args&&... args) {
-  printError(check::printable(path) + ": " + fmt::format(sentence, std::forward<Args>(args)...) +
+bool blame(std::string_view path, std::format_string<Args...> sentence, Args&&... args) {
+  printError(check::printable(path) + ": " + std::format(sentence, std::forward<Args>(args)...) +
              "\n");
   return false;
 }
@@ -75,11 +74,11 @@ class Progress {
   Progress(const Progress&) = delete;
 
   template <class... Args>
-  void say(fmt::format_string<Args...> text, Args&&... args) {
+  void say(std::format_string<Args...> text, Args&&... args) {
     const auto now = std::chrono::steady_clock::now();
     if (!wanted_ || now - said_ < std::chrono::milliseconds(200)) return;
     said_ = now;
-    printError("\r\x1b[K" + fmt::format(text, std::forward<Args>(args)...));
+    printError("\r\x1b[K" + std::format(text, std::forward<Args>(args)...));
   }
   void clear() {
     if (std::exchange(said_, {}) != decltype(said_)()) printError("\r\x1b[K");

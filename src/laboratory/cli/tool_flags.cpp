@@ -1,4 +1,6 @@
 // The subcommands that grade, find bugs, measure and run a store, with their flags.
+#include <format>
+
 #include "autograder/grade.h"
 #include "cli/examples.h"
 #include "cli/flags.h"
@@ -155,7 +157,7 @@ void addGrade(CLI::App& grade, Options& options) {
   addChoice(grade, "--watch", "TEST", options.watch, tests,
             "Run one test, and show it as a story and a page even if it passes");
   const std::string seeds =
-      fmt::format("Run each test with these seeds (default: 1..{})", autograder::defaultSeeds);
+      std::format("Run each test with these seeds (default: 1..{})", autograder::defaultSeeds);
   addSeeds(grade, options, seeds.c_str());
   grade.add_flag("--keep-going", options.keepGoing,
                  "Continue after a failure, and print each failed test's error");

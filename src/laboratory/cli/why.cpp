@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <format>
 #include <optional>
-
-#include <fmt/ranges.h>
+#include <span>
 
 #include "cli/json_line.h"
 #include "cli/load.h"
@@ -25,7 +25,7 @@ namespace {
 
 // An answer without a `head` is about no moment of a run.
 void printMoment(const std::string& head, const scenario::Explanation& is, const Options& options) {
-  const std::string heading = fmt::format("At {}, {}:", scenario::durationText(is.time), head);
+  const std::string heading = std::format("At {}, {}:", scenario::durationText(is.time), head);
   if (!head.empty()) {
     for (const std::string& line : text::linesOf(options.shown(heading), options.width))
       print(options.style().bold(line) + "\n");
@@ -71,8 +71,9 @@ std::optional<int> answerAlone(const Options& options) {
   const std::vector<std::string>& words = options.files;
   if (mayNameScenario(words[0])) return std::nullopt;
   // In `raftlab why are timeouts random`, the subcommand is the first word.
-  const std::string asked = fmt::format(
-      "{}{}", scenario::isAmong("is are do does", words[0]) ? "why " : "", fmt::join(words, " "));
+  const std::string asked =
+      std::format("{}{}", scenario::isAmong("is are do does", words[0]) ? "why " : "",
+                  text::joined(words, " "));
   scenario::Explanation is = scenario::explainConcept(asked);
   if (!is.isAnswered) {
     if (!scenario::isQuestion(asked, {}) && !words[0].ends_with('?')) return std::nullopt;
@@ -154,7 +155,7 @@ std::string headOf(const std::string& asked, const scenario::Cast& cast,
   // "Does not hold" would be a double negation for "Why is A not leader?".
   if (scenario::isQuestion(asked, cast) || condition.what.is<scenario::Occurred>())
     return is.verdict;
-  return fmt::format("\"{}\" {}", condition.text, is.holds ? "holds" : "does not hold");
+  return std::format("\"{}\" {}", condition.text, is.holds ? "holds" : "does not hold");
 }
 
 }  // namespace
@@ -177,7 +178,7 @@ int why(const Options& options) {
   if (scenarios.empty()) return exitBadInput;
   printError(scenarios[0].warnings);
   const scenario::Scenario& scenario = scenarios[0].scenario;
-  std::string asked = fmt::format("{}", fmt::join(words.begin() + 1, words.end(), " "));
+  std::string asked = text::joined(std::span(words).subspan(1), " ");
   const scenario::Cast cast = scenario::castOf(scenario);
   if (asked.empty() || std::ranges::count(cast.servers, asked) != 0) asked = "why " + asked;
   const std::string meant = aimedAtLogs(asked, scenario, options.run);

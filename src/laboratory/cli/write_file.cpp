@@ -1,6 +1,7 @@
 // writeFile() and canWrite() of terminal.h.
 #include <cerrno>
 #include <filesystem>
+#include <format>
 #include <system_error>
 
 #include <fcntl.h>
@@ -44,7 +45,7 @@ int replaceFile(const std::filesystem::path& target, std::string_view text,
   std::filesystem::path part;
   int file = -1;
   for (int attempt = 0; file < 0; ++attempt) {
-    part = target.parent_path() / fmt::format(".raftlab-{}-{}.part", getpid(), attempt);
+    part = target.parent_path() / std::format(".raftlab-{}-{}.part", getpid(), attempt);
     file = open(part.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, old ? 0600 : 0666);
     if (file < 0 && errno != EEXIST) return errno;
   }

@@ -1,13 +1,12 @@
 #include "explore/replay.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
-
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "scenario/language/parse.h"
 #include "scenario/run/assertions.h"
+#include "text/text.h"
 
 namespace raft::explore {
 namespace {
@@ -43,12 +42,12 @@ class Rehearsal final : private trace::Observer {
       case Action::TimeOut: return addStep("time out: " + name);
       case Action::Heartbeat: return;
       case Action::Propose:
-        return addStep(fmt::format("propose: {{command: {}, to: {}}}",
+        return addStep(std::format("propose: {{command: {}, to: {}}}",
                                    commandText(move.choice.command), name));
       case Action::FinishWrites:
-        addStep(fmt::format("disk: {{{}: works}}", name));
-        return addStep(fmt::format("disk: {{{}: stalls}}", name));
-      case Action::Crash: return addStep(fmt::format("crash: {0}\n    restart: {0}", name));
+        addStep(std::format("disk: {{{}: works}}", name));
+        return addStep(std::format("disk: {{{}: stalls}}", name));
+      case Action::Crash: return addStep(std::format("crash: {0}\n    restart: {0}", name));
       case Action::Deliver: return scheduleArrival(move.choice.message);
     }
   }
@@ -82,7 +81,7 @@ class Rehearsal final : private trace::Observer {
     std::string first = bounds_.slowDisks ? "    disk: {all: stalls}\n" : "";
     if (const std::string links = linksText(); !links.empty()) first += "    message:\n" + links;
     const std::string steps = (first.empty() ? "" : "  - at: 0 ms\n" + first) + steps_;
-    return fmt::format(
+    return std::format(
         "servers: [A, B, C]\nelection timeout: {}\nheartbeat interval: {}\n{}"
         "network: {{loss: 100 %}}\n{}{}until: {}\n",
         durationText(settings.electionTimeoutMin), durationText(settings.heartbeatInterval),
@@ -114,7 +113,7 @@ class Rehearsal final : private trace::Observer {
   }
 
   void addStep(const std::string& action) {
-    steps_ += fmt::format("  - at: {}\n    {}\n", durationText(time_), action);
+    steps_ += std::format("  - at: {}\n    {}\n", durationText(time_), action);
   }
 
   // Finds a message of the path among those that were just sent.
@@ -146,7 +145,7 @@ class Rehearsal final : private trace::Observer {
       while (!messages.empty() && messages.back().latencies.empty()) messages.pop_back();
       std::vector<std::string> fates;
       for (const Sent& each : messages) fates.push_back(scenario::textOf(carriageOf(each)));
-      if (!fates.empty()) out += fmt::format("      {}: [{}]\n", link, fmt::join(fates, ", "));
+      if (!fates.empty()) out += std::format("      {}: [{}]\n", link, text::joined(fates, ", "));
     }
     return out;
   }

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <atomic>
+#include <format>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "hunt/generate.h"
@@ -66,7 +66,7 @@ std::string Tally::add(const Tally& other) {
   for (const auto& [first, last] : seeds) {
     for (const auto& [otherFirst, otherLast] : other.seeds) {
       if (otherLast < first || last < otherFirst) continue;
-      return fmt::format("seed {} was hunted twice: in {}..{} and in {}..{}",
+      return std::format("seed {} was hunted twice: in {}..{} and in {}..{}",
                          std::max(first, otherFirst), first, last, otherFirst, otherLast);
     }
   }

@@ -1,10 +1,9 @@
 #include "hunt/shrink.h"
 
 #include <algorithm>
+#include <format>
 #include <optional>
 #include <vector>
-
-#include <fmt/format.h>
 
 #include "hunt/simpler.h"
 #include "scenario/in_order.h"
@@ -133,9 +132,9 @@ Shrunk shrink(const Scenario& scenario, const Finding& finding, const ShrinkOpti
 
 Scenario described(const Shrunk& shrunk, std::uint64_t seed, std::size_t stepsBefore) {
   Scenario out = shrunk.scenario;
-  out.title = fmt::format("{} (hunt, seed {})", shrunk.finding.kind, seed);
+  out.title = std::format("{} (hunt, seed {})", shrunk.finding.kind, seed);
   out.about =
-      fmt::format("At {}: {}.\nFound by a hunt with seed {}, and shrunk from {} to {}.\n",
+      std::format("At {}: {}.\nFound by a hunt with seed {}, and shrunk from {} to {}.\n",
                   scenario::durationText(shrunk.finding.time), shrunk.finding.sentence, seed,
                   trace::counted(stepsBefore, "step"), trace::counted(out.steps.size(), "step"));
   return out;

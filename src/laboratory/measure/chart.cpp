@@ -1,9 +1,8 @@
 #include "measure/chart.h"
 
 #include <algorithm>
+#include <format>
 #include <memory>
-
-#include <fmt/format.h>
 
 #include "check/text.h"
 
@@ -106,7 +105,7 @@ std::vector<Chart> courseOf(const std::vector<Curve>& curves, std::uint32_t perM
       for (const Sample& sample : each->samples) last = std::max(last, sample.at);
     }
     const std::string& unit = some[0]->unit;
-    Chart chart{.about = fmt::format("p{} of the {}, by the time of the run when it began",
+    Chart chart{.about = std::format("p{} of the {}, by the time of the run when it began",
                                      numberText(perMille * 100), unit == "ms" ? "duration" : unit),
                 .across = axisUpTo(last.count(), "ms")};
     std::vector<std::vector<Distribution>> all;
@@ -135,7 +134,7 @@ std::vector<Chart> courseOf(const std::vector<Curve>& curves, std::uint32_t perM
 }
 
 std::string numberText(std::int64_t thousandths) {
-  std::string out = fmt::format("{}.{:03}", thousandths / 1000, thousandths % 1000);
+  std::string out = std::format("{}.{:03}", thousandths / 1000, thousandths % 1000);
   out.erase(out.find_last_not_of('0') + 1);
   if (out.ends_with('.')) out.pop_back();
   return out;

@@ -1,12 +1,11 @@
 #include "measure/csv.h"
 
 #include <algorithm>
+#include <format>
 #include <iterator>
 #include <map>
 #include <tuple>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "check/text.h"
 #include "measure/chart.h"
@@ -44,7 +43,7 @@ std::string repeatedIn(const Curve& curve) {
     const auto& [seed, at, value, result] = curve.samples[i];
     if (i != 0 && seed != curve.samples[i - 1].seed) ++group;
     if (groups.try_emplace({seed, at, value, result}, group).first->second == group) continue;
-    return fmt::format(
+    return std::format(
         "a sample of seed {} of {} comes again after other seeds: expected each run once; if the "
         "run has both samples, sort the rows by seed",
         seed, check::quoted(curve.name));
@@ -70,7 +69,7 @@ std::string csvOf(const std::vector<Curve>& curves) {
     for (const Sample& each : curve.samples) {
       const bool began = each.result != Result::NeverBegan;
       const bool ended = each.result == Result::Ended;
-      fmt::format_to(std::back_inserter(out), "{},{},{},{},{},{}\n", name, each.seed,
+      std::format_to(std::back_inserter(out), "{},{},{},{},{},{}\n", name, each.seed,
                      began ? numberText(each.at.count()) : "", wordOf(each.result),
                      ended ? numberText(each.value) : "", curve.unit);
     }
@@ -106,12 +105,12 @@ std::string CsvMerger::addCurve(const Curve& from) {
   auto& [place, seeds] = found->second;
   Curve& to = curves_[place];
   if (to.unit != from.unit) {
-    return fmt::format("{} is in {}, but in {} in another file", check::quoted(from.name),
+    return std::format("{} is in {}, but in {} in another file", check::quoted(from.name),
                        from.unit, to.unit);
   }
   for (const Sample& each : from.samples) {
     if (!seeds.contains(each.seed)) continue;
-    return fmt::format(
+    return std::format(
         "seed {} of {} is in another file, too: expected one scenario, and other seeds in each "
         "file",
         each.seed, check::quoted(from.name));

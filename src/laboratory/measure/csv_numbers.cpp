@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <format>
 #include <iterator>
-
-#include <fmt/format.h>
 
 #include "check/text.h"
 
@@ -62,14 +61,14 @@ void DecimalMarks::see(std::string_view cell) {
 
 std::string DecimalMarks::mixed() const {
   if (withPoint_.empty() || withComma_.empty()) return {};
-  return fmt::format(
+  return std::format(
       "{} has a point and {} a comma: expected one decimal mark, and no separators of thousands",
       check::quoted(withPoint_), check::quoted(withComma_));
 }
 
 std::string DecimalMarks::ambiguous() const {
   if (withComma_.empty() || commaIsDecimal_) return {};
-  return fmt::format(
+  return std::format(
       "the comma in {} may mark decimals or thousands: expected decimal points, or semicolons "
       "between the columns",
       check::quoted(withComma_));

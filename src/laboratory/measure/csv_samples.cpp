@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <iterator>
 #include <unordered_map>
-
-#include <fmt/format.h>
 
 #include "check/text.h"
 #include "measure/csv_numbers.h"
@@ -75,7 +74,7 @@ std::optional<Mistake> sampleAmong(const std::vector<std::string_view>& above, c
   for (std::uint32_t i = 0; i < above.size(); ++i) {
     if (std::ranges::none_of(fieldsIn(above[i], separator), isResult)) continue;
     return Mistake{{i + 1, 1},
-                   fmt::format("this sample stands above the header in line {}: expected the "
+                   std::format("this sample stands above the header in line {}: expected the "
                                "header first",
                                above.size() + 1)};
   }
@@ -86,7 +85,7 @@ std::optional<Mistake> sampleAmong(const std::vector<std::string_view>& above, c
 std::optional<Mistake> findHeader(CsvRecords& records) {
   constexpr std::uint32_t lastLine = 100;
   Mistake wrong{{1, 1},
-                fmt::format("is no CSV file of `raftlab measure --csv`: expected the columns {}",
+                std::format("is no CSV file of `raftlab measure --csv`: expected the columns {}",
                             csvColumns)};
   std::vector<std::string_view> above;
   for (CsvRecords rest = records; !rest.text.empty() && rest.line <= lastLine; records = rest) {
@@ -99,7 +98,7 @@ std::optional<Mistake> findHeader(CsvRecords& records) {
       }
       if (missing.size() > 2 || separator == ' ') continue;  // a title may have some of the words
       wrong = {{records.line, 1},
-               fmt::format("the header has no column '{}': expected the columns {}", missing[0],
+               std::format("the header has no column '{}': expected the columns {}", missing[0],
                            csvColumns)};
     }
     above.push_back(line);
@@ -165,7 +164,7 @@ class TableReader {
     Header header = headerOf(record);
     if (!header.missing.empty()) return takeRow(record, line);
     if (!header.twice.empty()) {
-      return fmt::format("the header has the column '{}' twice: expected it once", header.twice);
+      return std::format("the header has the column '{}' twice: expected it once", header.twice);
     }
     header_ = std::move(header);
     tables_.push_back({.line = line});
@@ -188,7 +187,7 @@ class TableReader {
     const std::size_t first = isNumbered ? 1 : 0;
     if (widthOf(record) > first + header_.width ||
         record.size() <= first + std::ranges::max(header_.places)) {
-      return fmt::format("expected {} columns, not {}", header_.width, record.size());
+      return std::format("expected {} columns, not {}", header_.width, record.size());
     }
     const auto field = [&](std::size_t column) {
       const std::string_view all = record[first + header_.places[column]];
@@ -202,7 +201,7 @@ class TableReader {
     if (firstAmbiguous_ == 0 && !marks_.ambiguous().empty()) firstAmbiguous_ = line;
     Curve& curve = curveOf(cells);
     if (curve.unit != wordIn(cells.unit)) {
-      return fmt::format("the measure {} is in {}: expected the unit of its samples above, {}",
+      return std::format("the measure {} is in {}: expected the unit of its samples above, {}",
                          check::quoted(curve.name), cells.unit, curve.unit);
     }
     curve.samples.push_back(sample);

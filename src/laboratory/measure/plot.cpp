@@ -1,8 +1,7 @@
 #include "measure/plot.h"
 
 #include <algorithm>
-
-#include <fmt/format.h>
+#include <format>
 
 #include "check/text.h"
 
@@ -50,7 +49,7 @@ class Canvas {
     std::string out;
     for (int row = rows; row >= 0; --row) {
       const bool labelled = row % 4 == 0;
-      std::string line = fmt::format("{:>{}} ", labelled ? labelOf(row) : "", margin_ - 2);
+      std::string line = std::format("{:>{}} ", labelled ? labelOf(row) : "", margin_ - 2);
       line += ascii_ ? (labelled ? "+" : "|") : (labelled ? "┤" : "│");
       for (const std::string& cell : cells_[static_cast<std::size_t>(row)]) line += cell;
       line.erase(line.find_last_not_of(' ') + 1);
@@ -109,7 +108,7 @@ std::string plotOf(const Chart& chart, std::uint32_t width, bool ascii) {
   for (std::size_t i = chart.lines.size(); i-- > 0;) canvas.draw(chart.lines[i], markOf(i, ascii));
   std::string legend;
   for (std::size_t i = 0; i < chart.lines.size(); ++i) {
-    legend += fmt::format("{}{} {}\n", std::string(canvas.margin(), ' '), markOf(i, ascii),
+    legend += std::format("{}{} {}\n", std::string(canvas.margin(), ' '), markOf(i, ascii),
                           chart.lines[i].name);
   }
   return chart.about + "\n" + canvas.text() + legend;

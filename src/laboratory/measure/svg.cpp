@@ -1,6 +1,6 @@
 #include "measure/svg.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "check/text.h"
 
@@ -40,11 +40,11 @@ std::string inXml(std::string_view text) {
 }
 
 std::string textAt(int x, int y, std::string_view anchor, std::string_view text) {
-  return fmt::format("<text x=\"{}\" y=\"{}\" text-anchor=\"{}\">{}</text>\n", x, y, anchor, text);
+  return std::format("<text x=\"{}\" y=\"{}\" text-anchor=\"{}\">{}</text>\n", x, y, anchor, text);
 }
 
 std::string line(std::string_view kind, int x1, int y1, int x2, int y2) {
-  return fmt::format("<line class=\"{}\" x1=\"{}\" y1=\"{}\" x2=\"{}\" y2=\"{}\"/>\n", kind, x1, y1,
+  return std::format("<line class=\"{}\" x1=\"{}\" y1=\"{}\" x2=\"{}\" y2=\"{}\"/>\n", kind, x1, y1,
                      x2, y2);
 }
 
@@ -77,14 +77,14 @@ std::string gridOf(const Chart& chart) {
 
 // A point for each pixel at which the line rises or falls.
 std::string pathOf(const Line& line, std::size_t style) {
-  std::string out = fmt::format("<path class=\"c{}\" d=\"", style);
+  std::string out = std::format("<path class=\"c{}\" d=\"", style);
   std::optional<double> before;
   for (int x = left; x <= right; ++x) {
     const std::optional<double> height = line.height(x - left, right - left + 1);
     const bool isLast = x == right || !line.height(x - left + 1, right - left + 1);
     if (height && (height != before || isLast)) {
       const double y = bottom - (bottom - top) * *height;
-      out += before ? fmt::format("H{}V{:.1f}", x, y) : fmt::format("M{} {:.1f}", x, y);
+      out += before ? std::format("H{}V{:.1f}", x, y) : std::format("M{} {:.1f}", x, y);
     }
     before = height;
   }
@@ -100,7 +100,7 @@ std::string panelOf(const Chart& chart) {
   for (std::size_t i = 0; i < chart.lines.size(); ++i) {
     const int y = bottom + 64 + lineHeight * static_cast<int>(i);
     out += pathOf(chart.lines[i], i % styles);
-    out += fmt::format("<path class=\"c{}\" d=\"M{} {}h48\"/>\n", i % styles, left, y - 4);
+    out += std::format("<path class=\"c{}\" d=\"M{} {}h48\"/>\n", i % styles, left, y - 4);
     out += textAt(left + 58, y, "start", inXml(chart.lines[i].name));
   }
   return out;
@@ -112,17 +112,17 @@ std::string svgOf(const std::vector<Chart>& charts, const std::string& title) {
   int height = 0;
   std::string panels;
   for (const Chart& each : charts) {
-    panels += fmt::format("<g transform=\"translate(0 {})\">\n{}</g>\n", height, panelOf(each));
+    panels += std::format("<g transform=\"translate(0 {})\">\n{}</g>\n", height, panelOf(each));
     height += heightOf(each);
   }
   std::string out =
-      fmt::format("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {} {}\" role=\"img\">\n",
+      std::format("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {} {}\" role=\"img\">\n",
                   width, height);
   if (!title.empty()) out += "<title>" + inXml(title) + "</title>\n";
   out += head;
-  out += fmt::format("<rect class=\"page\" width=\"{}\" height=\"{}\"/>\n", width, height);
+  out += std::format("<rect class=\"page\" width=\"{}\" height=\"{}\"/>\n", width, height);
   if (!title.empty()) {
-    out += fmt::format("<text class=\"title\" x=\"16\" y=\"20\">{}</text>\n", inXml(title));
+    out += std::format("<text class=\"title\" x=\"16\" y=\"20\">{}</text>\n", inXml(title));
   }
   return out + panels + "</svg>\n";
 }

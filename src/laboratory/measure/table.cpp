@@ -1,9 +1,8 @@
 #include "measure/table.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "check/text.h"
 
@@ -22,12 +21,12 @@ std::string cell(const std::optional<std::int64_t>& value, const Curve& curve,
   if (!value) return "never";
   const bool fine = all.values().back() < 10'000;
   const int digits = curve.unit != "ms" ? (isMean ? 2 : 0) : fine ? 3 : 1;
-  return fmt::format("{:.{}f}", static_cast<double>(*value) / 1000, digits);
+  return std::format("{:.{}f}", static_cast<double>(*value) / 1000, digits);
 }
 
 // "0 %", "0.03 %", "12.5 %".
 std::string shareText(std::uint64_t part, std::uint64_t whole) {
-  return fmt::format("{:.3g} %", 100 * static_cast<double>(part) / static_cast<double>(whole));
+  return std::format("{:.3g} %", 100 * static_cast<double>(part) / static_cast<double>(whole));
 }
 
 Row rowOf(const Curve& curve, const Distribution& all) {

@@ -1,5 +1,6 @@
 // The rules about reads and retries (§8), for a program that has announced clients.
 #include <algorithm>
+#include <format>
 
 #include "autograder/judge/judge.h"
 #include "autograder/words.h"
@@ -44,7 +45,7 @@ void Judge::checkReply(const Step& step, const ReplyLine& line) {
 void Judge::checkOnce(ServerId server, const AppliedLine& line, const Proposal& proposal) {
   if (!record_.parts.clients || proposal.indexes.size() <= proposal.ids.size()) return;
   reportViolation(rule::once, {},
-                  fmt::format("{} applied {} twice: at index {}, and now at index {}.", server,
+                  std::format("{} applied {} twice: at index {}, and now at index {}.", server,
                               line.command, proposal.indexes.front(), line.index),
                   "A command may be in the log twice. The state machine keeps the highest `id` of "
                   "each client, also in its snapshots, and skips a command whose `id` is no "
@@ -54,7 +55,7 @@ void Judge::checkOnce(ServerId server, const AppliedLine& line, const Proposal& 
 void Judge::checkRead(const Step& step, std::uint64_t id) {
   const std::string& key = record_.reads[id - firstReadId];
   const std::optional<std::string>& value = calls_[id].value;
-  const std::string answered = fmt::format("{} answered a read of {} with {}", step.server, key,
+  const std::string answered = std::format("{} answered a read of {} with {}", step.server, key,
                                            value ? text::quoted(*value) : "no value");
   if (value) {
     auto written = proposals_.find(key + "=" + *value);
@@ -128,7 +129,7 @@ void Judge::reportStaleRead(const Step& step, std::uint64_t id, const std::strin
   const std::string since = outdatedBy(id);
   const std::string sentence =
       answered + (since.empty() ? ", which fits no order of the clients' calls."
-                                : fmt::format(", although {} before the read began.", since));
+                                : std::format(", although {} before the read began.", since));
   const ReportedState& asked = stepAt(calls_[id].step).before;
   const bool wasAskedItself = stepAt(calls_[id].step).server == step.server;
   if (wasAskedItself && asked.role == RoleName::Leader && asked.term) {
@@ -136,7 +137,7 @@ void Judge::reportStaleRead(const Step& step, std::uint64_t id, const std::strin
       if (each->second.leader == ServerId(0) || each->second.leader == step.server) continue;
       return reportViolation(
           rule::freshRead, {step.server, each->second.leader},
-          fmt::format("{} {} is a deposed leader: it led term {}, and {} was elected in term {}.",
+          std::format("{} {} is a deposed leader: it led term {}, and {} was elected in term {}.",
                       sentence, step.server, *asked.term, each->second.leader, each->first),
           adviceOnDeposedLeader(calls_[id].step == judged()));
     }
@@ -145,7 +146,7 @@ void Judge::reportStaleRead(const Step& step, std::uint64_t id, const std::strin
     if (log && count <= log->size() && (count == 0 || (*log)[count - 1] < *asked.term)) {
       return reportViolation(
           rule::freshRead, {},
-          fmt::format("{} {} had not yet committed an entry of its term.", sentence, step.server),
+          std::format("{} {} had not yet committed an entry of its term.", sentence, step.server),
           "Until then, a new leader does not know what is committed. Let it append a no-op, and "
           "let reads wait for that.");
     }

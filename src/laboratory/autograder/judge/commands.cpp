@@ -1,5 +1,6 @@
 // The rules about applied commands and replies. They need no reported state.
 #include <algorithm>
+#include <format>
 
 #include "autograder/judge/judge.h"
 #include "autograder/words.h"
@@ -42,13 +43,13 @@ void Judge::checkApplied(ServerId server, const AppliedLine& line, Proposal& pro
   const auto [first, isNew] = applied_.try_emplace(line.index, line.command, server);
   if (const Applied& other = first->second; other.command != line.command) {
     reportViolation(rule::evenInChallenge(rule::agreement), {server, other.server},
-                    fmt::format("{} applied {} at index {}, where {} has applied {}.", server,
+                    std::format("{} applied {} at index {}, where {} has applied {}.", server,
                                 line.command, line.index, other.server, other.command),
                     "All servers apply the same command at an index.");
   }
   if (history.lastApplied && line.index <= *history.lastApplied) {
     reportViolation(rule::order, {server},
-                    fmt::format("{} applied index {} after index {}.", server, line.index,
+                    std::format("{} applied index {} after index {}.", server, line.index,
                                 *history.lastApplied),
                     "Apply each entry once, in the order of the log (`lastApplied`).");
   }
@@ -84,13 +85,13 @@ void Judge::checkMajority(ServerId server, const std::string& command, const Pro
     const ServerSet others = reached - ServerSet{server};
     return reportViolation(
         rule::evenInChallenge(rule::majority), reached,
-        fmt::format("{} applied {} while it could reach {}: that is {} of {} servers.", server,
+        std::format("{} applied {} while it could reach {}: that is {} of {} servers.", server,
                     command, others.empty() ? "nobody" : "only " + namesOf(others), reached.size(),
                     record_.servers),
         advice);
   }
   reportViolation(rule::majority, {},
-                  fmt::format("{} applied {}, which only {} of {} servers {} known to have: {}.",
+                  std::format("{} applied {}, which only {} of {} servers {} known to have: {}.",
                               server, command, informed.size(), record_.servers,
                               informed.size() == 1 ? "is" : "are", namesOf(informed)),
                   advice);
@@ -108,9 +109,9 @@ void Judge::checkNoGaps(ServerId server, std::int64_t latest) {
     if (history.applied.contains(index) || index <= history.restored) continue;
     return reportViolation(
         rule::agreement, {server, other.server},
-        fmt::format("{} applied index {}, but not {}, which {} has applied at index {}.", server,
+        std::format("{} applied index {}, but not {}, which {} has applied at index {}.", server,
                     *history.highestApplied, other.command, other.server, index),
-        fmt::format(
+        std::format(
             "All servers apply the same commands, and leave none out.{}",
             record_.parts.snapshots ? " One that gets them in a snapshot writes `restored`." : ""));
   }
@@ -144,7 +145,7 @@ void Judge::checkCommittedCommands(ServerId server, const std::string& command,
     if (each.index > committed_.size()) continue;
     if (proposals_[each.command].steps.back() >= proposal.steps.front()) continue;
     reportViolation(rule::agreement, {server},
-                    fmt::format("{} applied {}, but nobody has applied the earlier {}, which is "
+                    std::format("{} applied {}, but nobody has applied the earlier {}, which is "
                                 "committed as entry {}.",
                                 server, command, each.command, each.index),
                     "Apply each committed entry, from the first on, and leave none out.");
@@ -159,7 +160,7 @@ void Judge::checkRepliedCommands(ServerId server, const std::string& command,
     if (each.step >= proposal.steps.front()) continue;
     reportViolation(
         rule::reply, {each.server},
-        fmt::format("{} confirmed {} at {}, but nobody applied it, and {} has now applied the "
+        std::format("{} confirmed {} at {}, but nobody applied it, and {} has now applied the "
                     "later {}.",
                     each.server, each.command,
                     spanText(record_.events[each.step - 1].time.sinceOrigin()), server, command),

@@ -3,6 +3,7 @@
 // The grader cannot see whose copies a leader has counted. But a correct leader has counted a
 // majority of copies that it could know of, and these survive every later crash.
 #include <algorithm>
+#include <format>
 
 #include "autograder/judge/judge.h"
 #include "autograder/words.h"
@@ -62,7 +63,7 @@ void Judge::checkCopiesKept(std::size_t index) {
       std::ranges::any_of(stepAt(entry.heldSince[lost.last()]).effectiveLines(), isStore);
   reportViolation(
       rule::durable, lost | ServerSet{committer},
-      fmt::format("{} committed entry {} of term {} when {} had it, but {} restarted without it.",
+      std::format("{} committed entry {} of term {} when {} had it, but {} restarted without it.",
                   committer, index, committed.term, namesOf(holders), namesOf(lost)),
       lost == ServerSet{terms_[committed.term].leader} && !hasStored
           ? Advice("A leader stores its own entries, too, before it counts its copy.")

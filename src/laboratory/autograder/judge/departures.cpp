@@ -1,6 +1,7 @@
 #include "autograder/judge/departures.h"
 
 #include <algorithm>
+#include <format>
 
 #include "autograder/words.h"
 
@@ -86,7 +87,7 @@ Duration Departures::shortestTimeout() const {
 std::optional<Finding> Departures::checkTimer(const Step& step, const Watch& watch) const {
   if (!standsForElection(step)) return {};
   const auto say = [&](ServerId other, std::string sentence, Advice advice) {
-    advice.text += fmt::format(" {}", timerRule);
+    advice.text += std::format(" {}", timerRule);
     return findingOf(rule::timer, now_, {step.server, other}, std::move(sentence),
                      std::move(advice));
   };
@@ -94,7 +95,7 @@ std::optional<Finding> Departures::checkTimer(const Step& step, const Watch& wat
   if (heard && now_ - watch.reset > 4 * longestTimeout() &&
       now_ - heard->time < 2 * longestTimeout()) {
     return say(heard->from,
-               fmt::format("{} began no election for {}, while it got only stale requests, the "
+               std::format("{} began no election for {}, while it got only stale requests, the "
                            "last from {}.",
                            step.server, spanText(now_ - watch.reset), heard->from),
                "Neither a refused request for a vote nor a request of an older term resets the "
@@ -107,7 +108,7 @@ std::optional<Finding> Departures::checkTimer(const Step& step, const Watch& wat
            now_ - reason->time > queued && now_ - reason->time < shortestTimeout() / 3;
   };
   const auto after = [&](const Heard& reason, std::string_view what) {
-    return fmt::format("{} began an election only {} after {} {}.", step.server,
+    return std::format("{} began an election only {} after {} {}.", step.server,
                        spanText(now_ - reason.time), what, reason.from);
   };
   if (watch.vote && isJustBefore(watch.vote)) {
@@ -126,7 +127,7 @@ std::optional<Finding> Departures::checkRole(const Step& step, const Watch& watc
   const auto stays = [&](ServerId leader, const std::string& when) {
     return findingOf(
         rule::stepsDown, now_, {step.server, leader},
-        fmt::format("{} is still a candidate in term {}, {} of that term's leader {}.", step.server,
+        std::format("{} is still a candidate in term {}, {} of that term's leader {}.", step.server,
                     term, when, leader),
         "Figure 2 says: \"If AppendEntries RPC received from new leader: convert to follower\". "
         "That holds even if the entries do not fit.");
@@ -141,7 +142,7 @@ std::optional<Finding> Departures::checkRole(const Step& step, const Watch& watc
   if (watch.newerTerm && isOld(*watch.newerTerm)) {
     return findingOf(
         rule::stepsDown, now_, {step.server, watch.newerTerm->from},
-        fmt::format("{} is still in term {}, {} after {} answered it in term {}.", step.server,
+        std::format("{} is still in term {}, {} after {} answered it in term {}.", step.server,
                     term, spanText(now_ - watch.newerTerm->time), watch.newerTerm->from,
                     watch.newerTerm->term),
         "Figure 2 says: \"If RPC request or response contains term T > currentTerm: set "
@@ -153,7 +154,7 @@ std::optional<Finding> Departures::checkRole(const Step& step, const Watch& watc
     return {};
   }
   return findingOf(rule::firstHeartbeat, now_, {step.server},
-                   fmt::format("{} sent nothing for {} after its election.", step.server,
+                   std::format("{} sent nothing for {} after its election.", step.server,
                                spanText(now_ - watch.since)),
                    "Figure 2 says: \"Upon election: send initial empty AppendEntries RPCs "
                    "(heartbeat) to each server\".");
@@ -172,7 +173,7 @@ std::optional<Finding> Departures::checkSameVote(const Step& step, const Watch& 
                       record_.stepOf(*message).after.term == step.after.term;
   if (!isRefused || !isSame || request->term != step.after.term) return {};
   return findingOf(rule::sameVote, now_, {step.server, message->from},
-                   fmt::format("{} voted for {} in term {}, and refused a copy of that request.",
+                   std::format("{} voted for {} in term {}, and refused a copy of that request.",
                                step.server, message->from, request->term),
                    "Figure 2 says: \"If votedFor is null or candidateId, and candidate's log is at "
                    "least as up-to-date as receiver's log, grant vote\".");
@@ -185,7 +186,7 @@ std::optional<Finding> Departures::checkCommit(const Step& step) const {
   if (!message || !before || step.after.committed >= before) return {};
   if (record_.stepOf(*message).after.committed > before) return {};
   return findingOf(rule::commitGrows, now_, {step.server},
-                   fmt::format("{} lowered its commit index from {} to {}.", step.server, *before,
+                   std::format("{} lowered its commit index from {} to {}.", step.server, *before,
                                step.after.committed.value_or(0)),
                    "Figure 2 changes it only \"if leaderCommit > commitIndex\".");
 }

@@ -1,5 +1,6 @@
 // The rules about terms, votes and leaders.
 #include <algorithm>
+#include <format>
 
 #include "autograder/judge/judge.h"
 #include "autograder/words.h"
@@ -49,11 +50,11 @@ std::pair<std::string, Advice> whyNoVote(const Record& record, const Message& me
   const ServerId asker =
       sending.cause == Step::Cause::Message ? record.messages[sending.message].from : message.to;
   if (asker != message.to) {
-    return {fmt::format(" The last message is what {} sent when it heard from {}.", message.from,
+    return {std::format(" The last message is what {} sent when it heard from {}.", message.from,
                         asker),
             Advice("An answer goes to the sender of the request.")};
   }
-  const std::string sentence = fmt::format(
+  const std::string sentence = std::format(
       " The last message came from {}, whose `votedFor` is not {}.", message.from, message.to);
   const std::optional<Rpc>& rpc = record.lineOf(message).rpc;
   if (rpc && rpc->accepted) {
@@ -80,7 +81,7 @@ bool isRepeated(const Record& record, std::size_t events, const Step& step,
 
 std::string endText(const Terms& log) {
   return log.empty() ? "is empty"
-                     : fmt::format("ends with entry {} of term {}", log.size(), log.back());
+                     : std::format("ends with entry {} of term {}", log.size(), log.back());
 }
 
 void Judge::trackRoles(const Step& step) {
@@ -125,7 +126,7 @@ void Judge::trackPossibleWin(ServerId candidate, std::uint64_t term) {
 void Judge::checkTerm(const Step& step) {
   if (!step.before.term || !step.after.term || *step.after.term >= *step.before.term) return;
   reportViolation(rule::termsGrow, {step.server},
-                  fmt::format("{} went back from term {} to term {}.", step.server,
+                  std::format("{} went back from term {} to term {}.", step.server,
                               *step.before.term, *step.after.term),
                   "A term never falls. Adopt the term of a message only if it is newer.");
 }
@@ -159,7 +160,7 @@ void Judge::checkTermOfCandidate(const Step& step, std::uint64_t term, ServerId 
   const std::uint64_t theirs = stepAt(known).after.term.value_or(term);
   if (theirs >= term) return;
   reportViolation(rule::oldTerm, {step.server, candidate},
-                  fmt::format("{}, in term {}, voted for the candidate {} of term {}.", step.server,
+                  std::format("{}, in term {}, voted for the candidate {} of term {}.", step.server,
                               term, candidate, theirs),
                   "Refuse requests of older terms.");
 }
@@ -180,26 +181,26 @@ void Judge::checkSecondVote(const Step& step, const Vote& first, ServerId second
       step.before.votedFor != voter) {
     return reportViolation(
         rule::oneVote, servers,
-        fmt::format("{} is a candidate in term {} and voted for {}.", voter, first.term, second),
+        std::format("{} is a candidate in term {} and voted for {}.", voter, first.term, second),
         "A candidate votes for itself, and a server has one vote in a term.");
   }
   const auto named = [&](ServerId id) { return id == voter ? "itself" : nameOf(id); };
   if (second == voter && step.cause == Step::Cause::Time && step.before.term == step.after.term) {
     return reportViolation(
         rule::oneVote, servers,
-        fmt::format("{} voted for {} in term {}, and then for itself in the same term.", voter,
+        std::format("{} voted for {} in term {}, and then for itself in the same term.", voter,
                     first.candidate, first.term),
         "A server that starts an election moves to a new term first.");
   }
   if (first.forgotten) {
     return reportViolation(
         rule::oneVote, servers,
-        fmt::format("{} voted for {}, forgot it, and voted for {}, all in term {}.", voter,
+        std::format("{} voted for {}, forgot it, and voted for {}, all in term {}.", voter,
                     named(first.candidate), named(second), first.term),
         "Only a new term clears a vote.");
   }
   reportViolation(rule::oneVote, servers,
-                  fmt::format("{} voted for {} and for {} in term {}.", voter,
+                  std::format("{} voted for {} and for {} in term {}.", voter,
                               named(first.candidate), named(second), first.term),
                   "A server has one vote in a term.");
 }
@@ -220,16 +221,16 @@ void Judge::checkUpToDate(const Step& step, std::uint64_t term, ServerId candida
     reportViolation(rule::upToDate, {voter, candidate}, sentence, std::move(advice));
   };
   if (other.empty()) {
-    say(fmt::format("{} has {} and voted for {}, which has none.", voter, entriesOrNone(own.size()),
+    say(std::format("{} has {} and voted for {}, which has none.", voter, entriesOrNone(own.size()),
                     candidate),
         ": compare the last terms, and then the lengths.");
   } else if (own.back() != other.back()) {
-    say(fmt::format("The log of {0} ends in term {1}, that of {2} in term {3}, and {0} "
+    say(std::format("The log of {0} ends in term {1}, that of {2} in term {3}, and {0} "
                     "voted for {2}.",
                     voter, own.back(), candidate, other.back()),
         ". Compare the last terms first.");
   } else {
-    say(fmt::format("Both logs end in term {}. {} has {} and voted for {}, which has {}.",
+    say(std::format("Both logs end in term {}. {} has {} and voted for {}, which has {}.",
                     own.back(), voter, entriesOrNone(own.size()), candidate, other.size()),
         ". If the last terms are equal, the longer log wins.");
   }
@@ -242,13 +243,13 @@ void Judge::checkLeader(const Step& step) {
   if (other == step.server) return;
   if (other != ServerId(0) && step.before.role == RoleName::Leader) {
     return reportViolation(rule::in("§5.1", rule::oneLeader), {other, step.server},
-                           fmt::format("{} and {} both lead term {}.", other, step.server, term),
+                           std::format("{} and {} both lead term {}.", other, step.server, term),
                            adviceOnStayingLeader(step));
   }
   checkElected(step, term);
   if (other != ServerId(0)) {
     reportViolation(rule::oneLeader, {other, step.server},
-                    fmt::format("{} and {} both lead term {}.", other, step.server, term),
+                    std::format("{} and {} both lead term {}.", other, step.server, term),
                     "A term has one leader at most, because each server has one vote in it.");
   }
   checkLeaderCompleteness(step, term);
@@ -258,7 +259,7 @@ void Judge::checkElected(const Step& step, std::uint64_t term) {
   const ServerId leader = step.server;
   const ServerSet votes = votersOf(leader, term);
   if (isMajority(votes)) return;
-  std::string sentence = fmt::format("{} leads term {} with the {} of {}: {} of {}.", leader, term,
+  std::string sentence = std::format("{} leads term {} with the {} of {}: {} of {}.", leader, term,
                                      votes.size() == 1 ? "vote" : "votes", namesOf(votes),
                                      votes.size(), record_.servers);
   if (step.before.role == RoleName::Leader) {
@@ -272,13 +273,13 @@ void Judge::checkElected(const Step& step, std::uint64_t term) {
   const Message* message = received(step);
   if (message && votes.contains(message->from) && isRepeated(record_, judged(), step, *message)) {
     return reportViolation(rule::elected, votes,
-                           sentence + fmt::format(" The vote of {} arrived twice.", message->from),
+                           sentence + std::format(" The vote of {} arrived twice.", message->from),
                            "Count the voters, not their messages.");
   }
   if (const Message* old = oldVoteFor(record_, judged(), step, votes)) {
     return reportViolation(
         rule::in("§5.1", rule::elected), votes,
-        sentence + fmt::format(" Before that, it got the vote of {} from term {}.", old->from,
+        sentence + std::format(" Before that, it got the vote of {} from term {}.", old->from,
                                record_.stepOf(*old).after.term.value_or(0)),
         "Only votes of the present term count.");
   }

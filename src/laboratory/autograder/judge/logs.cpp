@@ -1,5 +1,6 @@
 // The rules about logs and commits. A log here is the terms of its entries.
 #include <algorithm>
+#include <format>
 
 #include "autograder/judge/judge.h"
 #include "autograder/words.h"
@@ -36,7 +37,7 @@ void Judge::checkDeleted(const Step& step) {
   // A candidate that wins in this step cannot have obeyed another leader of its term.
   if (after.role == RoleName::Leader && after.term == before.term) {
     return reportViolation(rule::matching, {step.server},
-                           fmt::format("{}, the leader of term {}, deleted its entry {}.",
+                           std::format("{}, the leader of term {}, deleted its entry {}.",
                                        step.server, *after.term, index),
                            "A leader only appends to its log (Leader Append-Only).");
   }
@@ -53,7 +54,7 @@ void Judge::checkDeleted(const Step& step) {
   const std::string late = lateMessageNote(step);
   if (late.empty() && step.restores()) return reportDiscardedTail(step, index, leader);
   reportViolation(late.empty() ? rule::keeps : rule::in("§5.1", rule::keeps), {step.server, leader},
-                  fmt::format("{} deleted entry {}, which its leader {} has.{}", step.server, index,
+                  std::format("{} deleted entry {}, which its leader {} has.{}", step.server, index,
                               leader, late),
                   late.empty() ? "Delete only at a conflict: a request may be late, or repeated."
                                : "Refuse requests of older terms.");
@@ -70,7 +71,7 @@ void Judge::checkAppended(const Step& step) {
       }
       return reportViolation(
           rule::matching, {step.server},
-          fmt::format("{} has an entry {} of term {} behind one of term {}.", step.server, index,
+          std::format("{} has an entry {} of term {} behind one of term {}.", step.server, index,
                       term, log[index - 2]),
           "At a conflict, delete the entry and all after it, also from the stored log. "
           "Append only what is new.");
@@ -82,7 +83,7 @@ void Judge::checkAppended(const Step& step) {
     if (theirs != log[index - 2]) {
       return reportViolation(
           rule::matching, {step.server, entry.witness},
-          fmt::format("{0} accepted entry {1} after its entry {2} of term {3}; in the log "
+          std::format("{0} accepted entry {1} after its entry {2} of term {3}; in the log "
                       "of {4}, entry {2} is of term {5}.",
                       step.server, index, index - 1, log[index - 2], entry.witness, theirs),
           "Refuse entries unless the entry before them has the term `prevLogTerm`, and "
@@ -102,20 +103,20 @@ void Judge::checkCreatedByLeader(const Step& step, std::size_t index, std::uint6
   if (index <= leaderLog.size() && leaderLog[index - 1] != term) {
     reportViolation(
         rule::matching, servers,
-        fmt::format("{} put an entry of term {} at index {}, where the leader of that term has "
+        std::format("{} put an entry of term {} at index {}, where the leader of that term has "
                     "one of term {}.",
                     step.server, term, index, leaderLog[index - 1]),
         "Refuse entries unless the log has the entry before them (`prevLogIndex`, "
         "`prevLogTerm`).");
   } else if (index > leaderLog.size() && !facts.mayBeLonger && step.cause == Step::Cause::Command) {
     reportViolation(rule::matching, servers,
-                    fmt::format("{} appended a client's command in term {}, which {} leads.",
+                    std::format("{} appended a client's command in term {}, which {} leads.",
                                 step.server, term, facts.leader),
                     "Only the leader appends a command. Another server ignores or forwards it.");
   } else if (index > leaderLog.size() && !facts.mayBeLonger) {
     reportViolation(
         rule::matching, servers,
-        fmt::format("{} has an entry {} of term {}, but the leader of that term has only {}.",
+        std::format("{} has an entry {} of term {}, but the leader of that term has only {}.",
                     step.server, index, term, entriesOrNone(leaderLog.size())),
         "Append only what is new, right after the entry `prevLogIndex`.");
   }
@@ -128,7 +129,7 @@ void Judge::checkLeaderCompleteness(const Step& step, std::uint64_t term) {
     const std::uint64_t inTerm = entry.inTerm.value_or(term);
     if (inTerm >= term || hasEntry(*step.after.log, index, entry.term)) continue;
     const std::string sentence =
-        fmt::format("{} leads term {} without entry {}, which was committed in term {}.",
+        std::format("{} leads term {} without entry {}, which was committed in term {}.",
                     step.server, term, index, inTerm);
     const StepByServer& heldSince = entries_[{index, entry.term}].heldSince;
     const ServerSet lostIt = those(allServers(), [&](ServerId id) {
@@ -142,7 +143,7 @@ void Judge::checkLeaderCompleteness(const Step& step, std::uint64_t term) {
                              "votes only for a log that is at least as up to date.");
     }
     return reportViolation(rule::in("Figure 2", rule::complete), {},
-                           sentence + fmt::format(" {} had it before a crash.", namesOf(lostIt)),
+                           sentence + std::format(" {} had it before a crash.", namesOf(lostIt)),
                            "Store the log before you acknowledge it, and read it at a start.");
   }
 }
@@ -160,7 +161,7 @@ void Judge::checkCommit(const Step& step) {
                 "has checked the previous entry and replaced conflicting ones.");
   if (count > log.size()) {
     return reportViolation(rule::commit, {step.server},
-                           fmt::format("{} committed {}, but has {}.", step.server,
+                           std::format("{} committed {}, but has {}.", step.server,
                                        entriesOrNone(count), entriesOrNone(log.size())),
                            advice);
   }
@@ -168,7 +169,7 @@ void Judge::checkCommit(const Step& step) {
     if (log[index - 1] == committed_[index - 1].term) continue;
     return reportViolation(
         rule::commit, {},
-        fmt::format("{} committed entry {} of term {}, but one of term {} is committed "
+        std::format("{} committed entry {} of term {}, but one of term {} is committed "
                     "there.",
                     step.server, index, log[index - 1], committed_[index - 1].term),
         advice);
@@ -199,14 +200,14 @@ void Judge::checkFirstCommit(const Step& step, std::size_t count) {
   if (step.after.role == RoleName::Follower && step.before.role == RoleName::Follower) {
     return reportViolation(
         rule::commit, {},
-        fmt::format("{} committed entry {} of term {}, which no leader has committed.", step.server,
+        std::format("{} committed entry {} of term {}, which no leader has committed.", step.server,
                     count, term),
         "Commit only up to `leaderCommit`, and to the last entry of the request.");
   }
   if (isMajority(holders)) {
     return reportViolation(
         rule::ownTerm, {},
-        fmt::format("{}, in term {}, committed entry {} of term {} by its copies.", step.server,
+        std::format("{}, in term {}, committed entry {} of term {} by its copies.", step.server,
                     step.after.term.value_or(0), count, term),
         "Another leader could still replace it (Figure 8). Count the copies only of an "
         "entry of the present term.");
@@ -214,10 +215,10 @@ void Judge::checkFirstCommit(const Step& step, std::size_t count) {
   const std::string late = lateMessageNote(step);
   reportViolation(
       late.empty() ? rule::majority : rule::in("§5.1", rule::majority), {},
-      fmt::format("{} committed entry {}, which only {} of {} servers {} known to have: {}.{}",
+      std::format("{} committed entry {}, which only {} of {} servers {} known to have: {}.{}",
                   step.server, count, holders.size(), record_.servers,
                   holders.size() == 1 ? "is" : "are", namesOf(holders), late),
-      late.empty() ? fmt::format("It needs {}: servers that have acknowledged this very entry, in "
+      late.empty() ? std::format("It needs {}: servers that have acknowledged this very entry, in "
                                  "the present term.",
                                  record_.servers / 2 + 1)
                    : "Only a success of the present term counts.");
@@ -238,7 +239,7 @@ std::string Judge::lateMessageNote(const Step& step) const {
   if (!message) return {};
   const std::optional<std::uint64_t> term = record_.stepOf(*message).after.term;
   if (!term || term >= step.before.term) return {};
-  return fmt::format(" The last message was sent in term {}.", *term);
+  return std::format(" The last message was sent in term {}.", *term);
 }
 
 }  // namespace raft::autograder

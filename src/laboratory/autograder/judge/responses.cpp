@@ -1,5 +1,6 @@
 // The rules about responses to RPCs, and about the state that must survive a crash.
 #include <algorithm>
+#include <format>
 
 #include "autograder/judge/judge.h"
 #include "autograder/words.h"
@@ -70,7 +71,7 @@ void Judge::checkResponses(const Step& step) {
     if (request.term < term) {
       reportViolation(
           rule::oldTerm, {step.server, requester},
-          fmt::format("{}, in term {}, {} {} of term {}.", step.server, term,
+          std::format("{}, in term {}, {} {} of term {}.", step.server, term,
                       isVote ? "voted for the candidate" : "accepted a request of the leader",
                       requester, request.term),
           "Refuse requests of older terms.");
@@ -95,16 +96,16 @@ void Judge::checkSuccess(const Step& step, ServerId leader, const Rpc& request,
   const std::uint64_t shown = request.logIndex + request.entries.size();
   const bool isEmpty = request.entries.empty();
   if (same >= shown) {
-    say(fmt::format("acknowledged {}, but the request showed only {} to be its leader's.",
+    say(std::format("acknowledged {}, but the request showed only {} to be its leader's.",
                     entriesOrNone(claimed), shown),
         "Acknowledge only up to the last entry of the request.");
   } else if (same < request.logIndex) {
     const std::size_t at = std::min({request.logIndex, own.size(), theirs.size()});
     const std::string but =
-        same < at ? fmt::format("its entry {} is of term {}, and its leader's of term {}", same + 1,
+        same < at ? std::format("its entry {} is of term {}, and its leader's of term {}", same + 1,
                                 own[same], theirs[same])
                   : "it has " + entriesOrNone(own.size());
-    say(fmt::format("{} after entry {}, but {}.",
+    say(std::format("{} after entry {}, but {}.",
                     isEmpty ? "said yes to a heartbeat" : "accepted entries", request.logIndex,
                     but),
         isEmpty
@@ -112,11 +113,11 @@ void Judge::checkSuccess(const Step& step, ServerId leader, const Rpc& request,
                      "A heartbeat is checked like any request.")
             : Advice("Refuse a request unless entry `prevLogIndex` has the term `prevLogTerm`."));
   } else if (same < std::min(own.size(), theirs.size())) {
-    say(fmt::format("kept entry {} of term {}, where its leader sent one of term {}.", same + 1,
+    say(std::format("kept entry {} of term {}, where its leader sent one of term {}.", same + 1,
                     own[same], theirs[same]),
         "The leader's entry wins: delete the conflicting entry and all after it.");
   } else {
-    say(fmt::format("acknowledged {}, but has {}.", entriesOrNone(claimed),
+    say(std::format("acknowledged {}, but has {}.", entriesOrNone(claimed),
                     entriesOrNone(own.size())),
         "Append the entries of a request before you acknowledge them.");
   }
@@ -166,7 +167,7 @@ void Judge::checkRestored(const Step& step) {
                           !terms_[durable.term].mayHaveLed.contains(vote);
     if (*after.term < durable.term || (*after.term == durable.term && lostVote)) {
       const std::string voted =
-          fmt::format("{} voted for {} in term {}", server, durable.votedFor, durable.term);
+          std::format("{} voted for {} in term {}", server, durable.votedFor, durable.term);
       if (durable.votedInCrashedStep) {
         return reportViolation(
             rule::storedFirst, {server},
@@ -176,7 +177,7 @@ void Judge::checkRestored(const Step& step) {
       return reportViolation(
           rule::stored, {server},
           lostVote ? voted + ", and restarted without that vote."
-                   : fmt::format("{} sent a message in term {}, and restarted in term {}.", server,
+                   : std::format("{} sent a message in term {}, and restarted in term {}.", server,
                                  durable.term, *after.term),
           "Store `currentTerm` and `votedFor` whenever they change, and read them at a "
           "start.");
@@ -187,7 +188,7 @@ void Judge::checkRestored(const Step& step) {
   if (kept == durable.acknowledged.size()) return;
   reportViolation(
       rule::storedFirst, {server},
-      fmt::format("{} acknowledged {}, {}and restarted with {}.", server,
+      std::format("{} acknowledged {}, {}and restarted with {}.", server,
                   entriesOrNone(durable.acknowledged.size()),
                   durable.acknowledgedInCrashedStep ? "crashed right after that line, " : "",
                   kept == 0 && !after.log->empty() ? "others" : entriesOrNone(kept)),

@@ -1,6 +1,7 @@
 #include "autograder/judge/senders.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 
 #include "autograder/judge/judge.h"
@@ -111,7 +112,7 @@ bool isPreVote(const Record& record, const Message& message) {
 std::string entryText(const Terms& log, std::uint64_t index) {
   if (index == 0) return "0 stands for the start of the log, whose term is 0";
   return index > log.size() ? "its own log " + endText(log)
-                            : fmt::format("its own entry {} is of term {}", index, log[index - 1]);
+                            : std::format("its own entry {} is of term {}", index, log[index - 1]);
 }
 
 // Each of these checks some fields, and returns the first that is false.
@@ -120,7 +121,7 @@ Check checkName(const Arrival& it, std::string_view key) {
   const std::string name = it.body[key].string();
   const auto isOther = [&](ServerId id) { return id != it.message.from && nameOf(id) == name; };
   if (those(ServerSet::firstServers(it.record.servers), isOther).empty()) return {};
-  return FalseField{fmt::format("`{}` {}", key, name), "A request has the name of its sender."};
+  return FalseField{std::format("`{}` {}", key, name), "A request has the name of its sender."};
 }
 
 // A false `leaderId` only misdirects responses and clients, so it matters only in a stall.
@@ -131,7 +132,7 @@ Check checkLeaderId(const Arrival& it) {
 Check checkTerm(const Arrival& it) {
   const std::optional<std::uint64_t> term = it.body.count("term");
   if (!term || !it.sender.term || term == it.sender.term) return {};
-  return FalseField{fmt::format("`term` {}, but was in term {}", *term, *it.sender.term),
+  return FalseField{std::format("`term` {}, but was in term {}", *term, *it.sender.term),
                     "Each request and each response has its sender's `currentTerm`."};
 }
 
@@ -145,9 +146,9 @@ Check checkRequestVote(const Arrival& it, const Rpc& rpc) {
   if (seemsGood == (real >= endOf(*voter.log))) return {};
   const ServerId believed = seemsGood ? it.message.from : ServerId(0);
   if (voter.votedFor.value_or(believed) != believed) return {};
-  return FalseField{fmt::format("`lastLogIndex` {} and `lastLogTerm` {}, but its own log {}",
+  return FalseField{std::format("`lastLogIndex` {} and `lastLogTerm` {}, but its own log {}",
                                 rpc.logIndex, rpc.logTerm, endText(*it.sender.log)),
-                    fmt::format("A candidate tells the index and the term of its last entry{}.",
+                    std::format("A candidate tells the index and the term of its last entry{}.",
                                 it.record.parts.snapshots ? ", also if a snapshot covers it" : "")};
 }
 
@@ -162,7 +163,7 @@ Check checkPrevious(const Arrival& it, const Rpc& rpc) {
   const bool mayBeShifted =
       !it.countsFromOne && (previous <= 1 || has(previous - 1) || has(previous + 1));
   if (has(previous) || mayBeShifted) return {};
-  return FalseField{fmt::format("`prevLogIndex` {} and `prevLogTerm` {}, but {}", previous,
+  return FalseField{std::format("`prevLogIndex` {} and `prevLogTerm` {}, but {}", previous,
                                 rpc.logTerm, entryText(log, previous)),
                     "A leader takes `prevLogTerm` from its own entry `prevLogIndex`, which is "
                     "`nextIndex` - 1, again for each request."};
@@ -178,14 +179,14 @@ Check checkEntries(const Arrival& it, const Rpc& rpc) {
   for (const JsonSlice entry : it.body["entries"].parts()) {
     const std::uint64_t term = rpc.entries.at(index++ - rpc.logIndex);
     if (!hasEntry(*it.sender.log, index, term)) {
-      return FalseField{fmt::format("`entries` that put one of term {} at index {}, but {}", term,
+      return FalseField{std::format("`entries` that put one of term {} at index {}, but {}", term,
                                     index, entryText(*it.sender.log, index)),
                         advice};
     }
     const auto place = it.indexes.find(JsonMembers(entry)["command"].string());
     if (place == it.indexes.end() || place->second == 0 || place->second == index) continue;
     if (!hasEntry(*it.sender.log, place->second, term)) continue;  // a repeated proposal
-    return FalseField{fmt::format("`entries` that put {} at index {}, but it is entry {}",
+    return FalseField{std::format("`entries` that put {} at index {}, but it is entry {}",
                                   text::quoted(place->first), index, place->second),
                       advice};
   }
@@ -200,7 +201,7 @@ Check checkLeaderCommit(const Arrival& it, const Rpc& rpc) {
                      rpc.leaderCommit < it.sending.before.committed &&
                      rpc.leaderCommit < rpc.logIndex;
   if (!isHigh && !isLow) return {};
-  return FalseField{fmt::format("`leaderCommit` {}, but had committed {}", rpc.leaderCommit,
+  return FalseField{std::format("`leaderCommit` {}, but had committed {}", rpc.leaderCommit,
                                 entriesOrNone(*it.sender.committed)),
                     "A leader sends its own `commitIndex` as `leaderCommit`."};
 }
@@ -216,14 +217,14 @@ Check checkSnapshot(const Arrival& it) {
   const char* advice = "A leader sends the index and the term of its snapshot's last entry.";
   if (index != it.sender.snapshotIndex && index != it.sender.committed &&
       std::ranges::none_of(it.record.events, hadIt)) {
-    return FalseField{fmt::format("the last index {}, but its own snapshot ends with entry {}",
+    return FalseField{std::format("the last index {}, but its own snapshot ends with entry {}",
                                   *index, *it.sender.snapshotIndex),
                       advice};
   }
   const std::optional<std::uint64_t> term = it.body.ofSnapshot("lastIncludedTerm", "term");
   if (!term || *index == 0 || hasEntry(*it.sender.log, *index, *term)) return {};
   return FalseField{
-      fmt::format("the last term {}, but {}", *term, entryText(*it.sender.log, *index)), advice};
+      std::format("the last term {}, but {}", *term, entryText(*it.sender.log, *index)), advice};
 }
 
 Check checkVoteGranted(const Arrival& it, const Rpc& rpc) {
@@ -232,7 +233,7 @@ Check checkVoteGranted(const Arrival& it, const Rpc& rpc) {
   const bool hasVoted = it.sender.votedFor == it.message.to;
   const bool isNew = before.votedFor != it.sender.votedFor;
   if (rpc.accepted ? hasVoted : !hasVoted || !isNew) return {};
-  return FalseField{fmt::format("`voteGranted` {}, but its `votedFor` is {}{}", rpc.accepted,
+  return FalseField{std::format("`voteGranted` {}, but its `votedFor` is {}{}", rpc.accepted,
                                 hasVoted ? "" : "not ", it.message.to),
                     "A voter says `voteGranted` exactly if it records that vote in `votedFor`."};
 }
@@ -247,7 +248,7 @@ Check checkSuccess(const Arrival& it, const Message& request) {
   if (!shown || !leader.log || leader.term != it.sender.term) return {};
   const std::optional<std::uint64_t> match = it.body.count("matchIndex");
   if (rpc && match.value_or(*shown) == shown && shown > it.sender.log->size()) {
-    return FalseField{fmt::format("`success` up to entry {}, but its own log {}", *shown,
+    return FalseField{std::format("`success` up to entry {}, but its own log {}", *shown,
                                   endText(*it.sender.log)),
                       succeedOnlyWithEntries};
   }
@@ -255,7 +256,7 @@ Check checkSuccess(const Arrival& it, const Message& request) {
   const bool isLow = it.isInStall && match < shown && same >= shown;
   if (!match || (!isLow && *match <= std::max<std::uint64_t>(*shown, same))) return {};
   return FalseField{
-      fmt::format("`matchIndex` {}, but the request ended with entry {}", *match, *shown),
+      std::format("`matchIndex` {}, but the request ended with entry {}", *match, *shown),
       "A follower acknowledges up to the last entry of the request, or of the snapshot."};
 }
 
@@ -265,7 +266,7 @@ Check checkAdoptedTerm(const Arrival& it, const Message& request) {
   if (leader.role != RoleName::Leader || !it.sender.term || it.sender.term >= leader.term)
     return {};
   if (Body(it.record.lineOf(request)).count("term") != leader.term) return {};
-  return FalseField{fmt::format("`term` {}: it had not adopted term {} of the request",
+  return FalseField{std::format("`term` {}: it had not adopted term {} of the request",
                                 *it.sender.term, leader.term.value_or(0)),
                     "A server adopts a newer term from any message, before it answers (§5.1)."};
 }
@@ -330,7 +331,7 @@ void blameSender(const Record& record, Finding& finding) {
     if (isOfFollower && it.body.type().starts_with("RequestVote")) continue;
     Check field = firstOf({checkRequest(it), checkResponse(it)});
     if (!field) continue;
-    finding.sentence = fmt::format("At {}, {} sent {} {} with {}. Later: {}",
+    finding.sentence = std::format("At {}, {} sent {} {} with {}. Later: {}",
                                    spanText(it.message.sent.sinceOrigin()), it.message.from,
                                    it.message.to, it.body.type(), field->claim, finding.sentence);
     finding.advice = std::move(field->advice.text);

@@ -1,5 +1,6 @@
 // The rules about snapshots (§7).
 #include <algorithm>
+#include <format>
 
 #include "autograder/judge/judge.h"
 #include "autograder/words.h"
@@ -25,7 +26,7 @@ std::string snapshotAndLogText(const ReportedState& state) {
   const std::uint64_t index = state.snapshotIndex.value_or(0);
   const std::string entries = text::counted(state.log->size() - index, "entry", "entries");
   return index == 0 ? "no snapshot and " + entries
-                    : fmt::format("a snapshot up to entry {} and {} after it", index, entries);
+                    : std::format("a snapshot up to entry {} and {} after it", index, entries);
 }
 
 }  // namespace
@@ -45,7 +46,7 @@ void Judge::checkOldSnapshotRefused(const Step& step) {
   if (sender.snapshotIndex != step.after.snapshotIndex) return;
   reportViolation(
       rule::oldTerm, {step.server, message->from},
-      fmt::format("{}, in term {}, installed a snapshot that {} sent in term {}.", step.server,
+      std::format("{}, in term {}, installed a snapshot that {} sent in term {}.", step.server,
                   step.before.term.value_or(0), message->from, *sender.term),
       "Refuse requests of older terms, also a snapshot (Figure 13).");
 }
@@ -67,7 +68,7 @@ void Judge::checkSnapshotTermAdopted(const Step& step) {
   if (sender.role != RoleName::Leader || !step.after.term || sender.term <= step.after.term) return;
   reportViolation(
       rule::in("§5.1", rule::snapshot), {step.server, message->from},
-      fmt::format("{} answered a snapshot of {}, the leader of term {}, and stayed in term {}.",
+      std::format("{} answered a snapshot of {}, the leader of term {}, and stayed in term {}.",
                   step.server, message->from, sender.term.value_or(0), *step.after.term),
       "A server adopts a newer term from any message, also from a snapshot.");
 }
@@ -77,7 +78,7 @@ void Judge::checkLateSnapshot(const Step& step) {
   const std::uint64_t after = step.after.snapshotIndex.value_or(before);
   if (after >= before) return;
   reportViolation(rule::snapshot, {step.server},
-                  fmt::format("{} replaced its snapshot up to entry {} by one up to entry {}.",
+                  std::format("{} replaced its snapshot up to entry {} by one up to entry {}.",
                               step.server, before, after),
                   "A snapshot may be late, or repeated. Ignore one that brings nothing new.");
 }
@@ -91,13 +92,13 @@ void Judge::checkCompaction(const Step& step, std::size_t deleted) {
   if (isCommitted && (!step.after.snapshotIndex || (leads && step.after.snapshotIndex == 0U))) {
     return reportViolation(
         rule::snapshot, {step.server},
-        fmt::format("{} no longer has its committed entry {}, and tells of no snapshot.",
+        std::format("{} no longer has its committed entry {}, and tells of no snapshot.",
                     step.server, deleted),
         "With a `log` that begins after a snapshot, tell `snapshotIndex` and `snapshotTerm`.");
   }
   if (step.before.snapshotIndex == step.after.snapshotIndex) return;
   reportViolation(rule::snapshot, {step.server},
-                  fmt::format("{} took a snapshot of {}, and lost entry {}.", step.server,
+                  std::format("{} took a snapshot of {}, and lost entry {}.", step.server,
                               entriesOrNone(step.after.snapshotIndex.value_or(0)), deleted),
                   "`snapshotIndex` is the number of entries that the snapshot covers, and the log "
                   "keeps all entries after them.");
@@ -106,7 +107,7 @@ void Judge::checkCompaction(const Step& step, std::size_t deleted) {
 void Judge::reportDiscardedTail(const Step& step, std::size_t deleted, ServerId leader) {
   reportViolation(
       rule::snapshot, {step.server, leader},
-      fmt::format("{} got a snapshot, and deleted entry {}, which its leader {} has.", step.server,
+      std::format("{} got a snapshot, and deleted entry {}, which its leader {} has.", step.server,
                   deleted, leader),
       "If the log has the last entry of a snapshot, keep the entries after it (Figure 13).");
 }
@@ -115,7 +116,7 @@ void Judge::reportStaleTail(const Step& step, std::size_t index) {
   const Terms& log = *step.after.log;
   reportViolation(
       rule::snapshot, {step.server},
-      fmt::format("{} got a snapshot that ends with entry {} of term {}, and kept an entry of term "
+      std::format("{} got a snapshot that ends with entry {} of term {}, and kept an entry of term "
                   "{} behind it.",
                   step.server, index - 1, log[index - 2], log[index - 1]),
       "Unless the log has the last entry of a snapshot, discard the whole log (Figure 13).");
@@ -131,7 +132,7 @@ void Judge::blameTornSnapshot(const Step& step, const Step& crashed) {
   finding_.reset();
   reportViolation(
       rule::snapshot, {step.server},
-      fmt::format("{} {} had crashed between two `store` lines, in the step that "
+      std::format("{} {} had crashed between two `store` lines, in the step that "
                   "changed its snapshot.",
                   sentence, step.server),
       "Store a snapshot and the log that follows it in one line, and before you answer.");
@@ -152,7 +153,7 @@ void Judge::blameStoredSnapshot(const Step& step, const Step& crashed) {
   if (kept == step.after.log->size() && kept >= historyOf(step.server).lengthAtSnapshot) return;
   finding_ = findingOf(
       *std::ranges::find(rule::all, found.rule, &Rule::name), found.time, found.servers,
-      fmt::format("{} Before its crash, {} had {}. Now it has {}.", found.sentence, step.server,
+      std::format("{} Before its crash, {} had {}. Now it has {}.", found.sentence, step.server,
                   snapshotAndLogText(earlier), snapshotAndLogText(step.after)),
       "A server restarts with its snapshot and exactly the entries after it. Store both whenever "
       "they change, and read both at a start.");
@@ -161,7 +162,7 @@ void Judge::blameStoredSnapshot(const Step& step, const Step& crashed) {
 // A step may append entries and then take a snapshot, so either may have spoiled the log.
 void Judge::mentionNewSnapshot(const Step& step) {
   if (!finding_ || finding_->rule != rule::matching.name || !record_.parts.snapshots) return;
-  finding_->sentence += fmt::format(" In this step, the snapshot of {} changed: it now has {}.",
+  finding_->sentence += std::format(" In this step, the snapshot of {} changed: it now has {}.",
                                     step.server, snapshotAndLogText(step.after));
   finding_->advice =
       "A log keeps only the entries after its snapshot, and each entry has the index that it has "
@@ -175,9 +176,9 @@ void Judge::checkSnapshotIndex(const Step& step) {
   if (index <= std::max(committed_.size(), possiblyCommitted_)) return;
   reportViolation(
       rule::snapshot, {step.server},
-      fmt::format(
+      std::format(
           "{} has a snapshot up to entry {}, but {} committed.", step.server, index,
-          committed_.size() == 1 ? "only 1 is" : fmt::format("only {} are", committed_.size())),
+          committed_.size() == 1 ? "only 1 is" : std::format("only {} are", committed_.size())),
       "A snapshot covers only entries that are committed and applied.");
 }
 
@@ -186,7 +187,7 @@ void Judge::checkRestoredState(const Step& step, const RestoredLine& line) {
   if (history.lastApplied && line.index < *history.lastApplied) {
     return reportViolation(
         rule::snapshot, {step.server},
-        fmt::format("{} had applied index {}, and went back to a snapshot up to index {}.",
+        std::format("{} had applied index {}, and went back to a snapshot up to index {}.",
                     step.server, *history.lastApplied, line.index),
         "A snapshot may be late, or repeated. Ignore one that brings nothing new.");
   }
@@ -204,7 +205,7 @@ void Judge::checkRestoredState(const Step& step, const RestoredLine& line) {
   if (!key) return;
   reportViolation(
       rule::snapshot, {},
-      fmt::format("{} restored a snapshot up to index {} with {}, but the commands up to that "
+      std::format("{} restored a snapshot up to index {} with {}, but the commands up to that "
                   "index leave {}.",
                   step.server, line.index, valueText(line.state, *key), valueText(expected, *key)),
       "A snapshot has the state after exactly the entries that it covers, including those of an "

@@ -1,6 +1,7 @@
 // Explains a violation by a crash between two `store` lines. Such a program does store its state,
 // so the advice of the rule would not be true of it.
 #include <algorithm>
+#include <format>
 
 #include "autograder/judge/judge.h"
 #include "autograder/words.h"
@@ -70,7 +71,7 @@ void Judge::blameTornStore(Finding& finding) const {
     const std::vector<std::string> replaced = replacedByHalfOf(record_, crashed);
     if (replaced.empty()) continue;
     const auto advise = [&](const Advice& advice) {
-      finding.sentence += fmt::format(" {} had crashed between two `store` lines.", id);
+      finding.sentence += std::format(" {} had crashed between two `store` lines.", id);
       finding.advice = advice.text;
       finding.cause = causeOf(advice);
     };

@@ -1,7 +1,6 @@
 // The lines that the grader writes.
 #include <algorithm>
-
-#include <fmt/format.h>
+#include <format>
 
 #include "autograder/process/protocol.h"
 #include "text/text.h"
@@ -13,13 +12,13 @@ std::string nameOf(ServerId server) { return "n" + std::to_string(server.value);
 std::string initLine(std::int64_t now, const Init& init, const Store& stored) {
   std::string nodes;
   for (std::uint32_t server = 1; server <= init.servers; ++server) {
-    nodes += fmt::format(R"({}"{}")", nodes.empty() ? "" : ",", nameOf(server));
+    nodes += std::format(R"({}"{}")", nodes.empty() ? "" : ",", nameOf(server));
   }
   std::string members;
   for (const auto& [key, value] : stored) {
-    members += fmt::format(R"({}"{}":{})", members.empty() ? "" : ",", key, value);
+    members += std::format(R"({}"{}":{})", members.empty() ? "" : ",", key, value);
   }
-  return fmt::format(R"({{"type":"init","now":{},"node":"{}","nodes":[{}],"seed":{},)"
+  return std::format(R"({{"type":"init","now":{},"node":"{}","nodes":[{}],"seed":{},)"
                      R"("election":[{},{}],"heartbeat":{},"stored":{{{}}},"directory":{}}})"
                      "\n",
                      now, nameOf(init.server), nodes, init.seed, init.electionMin, init.electionMax,
@@ -27,23 +26,23 @@ std::string initLine(std::int64_t now, const Init& init, const Store& stored) {
 }
 
 std::string messageLine(std::int64_t now, ServerId from, std::string_view body) {
-  return fmt::format("{{\"type\":\"message\",\"now\":{},\"from\":\"{}\",\"body\":{}}}\n", now,
+  return std::format("{{\"type\":\"message\",\"now\":{},\"from\":\"{}\",\"body\":{}}}\n", now,
                      nameOf(from), body);
 }
 
 std::string timeLine(std::int64_t now) {
-  return fmt::format("{{\"type\":\"time\",\"now\":{}}}\n", now);
+  return std::format("{{\"type\":\"time\",\"now\":{}}}\n", now);
 }
 
 std::string commandLine(std::int64_t now, std::uint64_t id, std::string_view command,
                         std::string_view client) {
-  return fmt::format("{{\"type\":\"command\",\"now\":{},\"id\":{},\"command\":{}{}}}\n", now, id,
+  return std::format("{{\"type\":\"command\",\"now\":{},\"id\":{},\"command\":{}{}}}\n", now, id,
                      text::inQuotes(command),
                      client.empty() ? "" : ",\"client\":" + text::inQuotes(client));
 }
 
 std::string readKeyLine(std::int64_t now, std::uint64_t id, std::string_view key) {
-  return fmt::format("{{\"type\":\"read\",\"now\":{},\"id\":{},\"key\":{}}}\n", now, id,
+  return std::format("{{\"type\":\"read\",\"now\":{},\"id\":{},\"key\":{}}}\n", now, id,
                      text::inQuotes(key));
 }
 

@@ -6,9 +6,9 @@
 #include <csignal>
 #include <deque>
 #include <filesystem>
+#include <format>
 #include <system_error>
 
-#include <fmt/format.h>
 #include <poll.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -22,11 +22,11 @@ namespace raft::autograder {
 namespace {
 
 std::string limitInSeconds(milliseconds time) {
-  return fmt::format("{} s", static_cast<double>(time.count()) / 1000);
+  return std::format("{:.15g} s", static_cast<double>(time.count()) / 1000);
 }
 
 std::string limitInBytes(std::size_t bytes) {
-  return bytes >> 20 > 0 ? fmt::format("{} MiB", bytes >> 20) : fmt::format("{} bytes", bytes);
+  return bytes >> 20 > 0 ? std::format("{} MiB", bytes >> 20) : std::format("{} bytes", bytes);
 }
 
 std::string signalName(int signal) {
@@ -52,11 +52,11 @@ std::string whyCommandCannotStart(const std::string& name, int error) {
   const bool isPath = name.contains('/');
   if (error == EACCES && !isPath) error = ENOENT;  // PATH may name a folder that we cannot read
   const std::string shown = text::quoted(name);
-  std::string cause = fmt::format("{}: {}", shown, std::generic_category().message(error));
+  std::string cause = std::format("{}: {}", shown, std::generic_category().message(error));
   if (error == ENOENT && isFile && isPath) {
     cause = shown + " names an interpreter that does not exist; check its first line";
   } else if (error == ENOENT && isFile) {
-    cause = fmt::format("{} is not in PATH; write {}, or put its interpreter before it", shown,
+    cause = std::format("{} is not in PATH; write {}, or put its interpreter before it", shown,
                         text::quoted("./" + name));
   } else if (error == ENOENT && name.contains(' ')) {
     cause = "there is no program " + shown + "; write the command and its arguments without quotes";
@@ -231,7 +231,7 @@ class PipedProcess final : public Process {
       if (std::string problem = readLine(*line, step.dialect, answer); !problem.empty())
         return problem;
       if (answer.lines.size() > limits_.lines) {
-        return tooMuch(fmt::format("{} lines of the protocol", limits_.lines));
+        return tooMuch(std::format("{} lines of the protocol", limits_.lines));
       }
       if (answer.text.size() > limits_.protocolBytes) {
         return tooMuch(limitInBytes(limits_.protocolBytes) + " of the protocol");
@@ -239,7 +239,7 @@ class PipedProcess final : public Process {
     }
     if (!answer.done && output_.rest().starts_with("{\"") &&
         output_.rest().size() > limits_.protocolBytes) {
-      return fmt::format("wrote more than {} without a line break; end each object with one",
+      return std::format("wrote more than {} without a line break; end each object with one",
                          limitInBytes(limits_.protocolBytes));
     }
     return step.bytes > limits_.bytes ? tooMuch(limitInBytes(limits_.bytes)) : "";
@@ -257,7 +257,7 @@ class PipedProcess final : public Process {
     }
     std::string sentence = WIFSIGNALED(status)
                                ? "was ended by signal " + signalName(WTERMSIG(status))
-                               : fmt::format("ended with exit code {}", WEXITSTATUS(status));
+                               : std::format("ended with exit code {}", WEXITSTATUS(status));
     if (!hasAnswered_) sentence += " before its first `done`";
     if (status == 0) sentence += "; it must read and answer lines until its input ends";
     if (!step.answer.abortCause.empty()) sentence = step.answer.abortCause;
@@ -277,7 +277,7 @@ class PipedProcess final : public Process {
     const StepTimes& limits = step.watchdog.limits();
     if (verdict == StepWatchdog::Verdict::CpuLimit) {
       return protocolViolation(
-          fmt::format("computed for {} in one step; look for a loop that does not "
+          std::format("computed for {} in one step; look for a loop that does not "
                       "end or that waits for a clock: no time passes in a step",
                       limitInSeconds(limits.cpu)));
     }

@@ -4,9 +4,8 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <format>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "autograder/process/json_slice.h"
 #include "text/text.h"
@@ -23,7 +22,7 @@ std::string shownJson(JsonSlice value) {
 
 std::string invalidValueError(std::string_view where, std::string_view key, JsonSlice value,
                               std::string_view expected) {
-  return fmt::format("wrote a `{}` whose `{}` is {}: expected {}", where, key, shownJson(value),
+  return std::format("wrote a `{}` whose `{}` is {}: expected {}", where, key, shownJson(value),
                      expected);
 }
 
@@ -130,8 +129,8 @@ class RpcReader {
   void expect(std::string_view key, bool holds, std::string_view expected) {
     if (holds || !rpc_.formatError.empty()) return;
     const JsonSlice value = body_[key];
-    rpc_.formatError = value.isMissing() ? fmt::format("has no `{}`", key)
-                                         : fmt::format("has {} as `{}` instead of {}",
+    rpc_.formatError = value.isMissing() ? std::format("has no `{}`", key)
+                                         : std::format("has {} as `{}` instead of {}",
                                                        shownJson(value), key, expected);
   }
 
@@ -186,7 +185,7 @@ std::string readReadyLine(const JsonMembers& line, Answer& answer) {
         longest > static_cast<double>(maxElectionTimeout.count())) {
       return invalidValueError(
           "ready", "election", election,
-          fmt::format("the shortest and the longest timeout in milliseconds, such as "
+          std::format("the shortest and the longest timeout in milliseconds, such as "
                       "[150,300], the longest from 1 to {}",
                       maxElectionTimeout.count()));
     }
@@ -362,13 +361,13 @@ std::optional<std::string> readTypedLine(const JsonMembers& line, Dialect dialec
 std::string whyLineIsNoJson(std::string_view line, std::size_t offset) {
   const std::string_view rest = line.substr(offset);
   std::string cause =
-      fmt::format("at byte {} it continues with {}", offset + 1, text::quoted(rest));
+      std::format("at byte {} it continues with {}", offset + 1, text::quoted(rest));
   if (rest.empty()) cause = "it ends too early; write each object on one line";
   if (rest.starts_with("{\"")) cause += "; end each object with a line break";
   for (const std::string_view word : {"NaN", "nan", "Inf", "inf", "+Inf"}) {
     if (rest.starts_with(word)) cause = "JSON has no NaN and no Infinity; write null instead";
   }
-  return fmt::format("wrote the line {}, which is no JSON: {}", text::quoted(line), cause);
+  return std::format("wrote the line {}, which is no JSON: {}", text::quoted(line), cause);
 }
 
 }  // namespace

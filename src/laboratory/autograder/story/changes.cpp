@@ -1,6 +1,7 @@
 #include "autograder/story/changes.h"
 
 #include <algorithm>
+#include <format>
 
 #include "autograder/words.h"
 
@@ -17,7 +18,7 @@ void addRoleAndVote(const Step& step, ServerId sender, std::vector<Action>& acti
   const ReportedState& before = step.before;
   const ReportedState& after = step.after;
   const bool newTerm = after.term && *after.term != before.term.value_or(0);
-  const std::string inTerm = after.term ? fmt::format(" in term {}", *after.term) : "";
+  const std::string inTerm = after.term ? std::format(" in term {}", *after.term) : "";
   const bool newRole = after.role && *after.role != before.role.value_or(RoleName::Follower);
   const bool startsElection = after.role == RoleName::Candidate && (newRole || newTerm);
   if (startsElection) {
@@ -32,7 +33,7 @@ void addRoleAndVote(const Step& step, ServerId sender, std::vector<Action>& acti
   } else if (newTerm) {
     const bool back = *after.term < before.term.value_or(0);
     actions.push_back({ActionKind::TermChanged,
-                       fmt::format("moves {}to term {}", back ? "back " : "", *after.term),
+                       std::format("moves {}to term {}", back ? "back " : "", *after.term),
                        {},
                        patternOf(back)});
   }
@@ -76,9 +77,9 @@ void addLogAndCommit(const Step& step, std::vector<Action>& actions) {
   const std::uint64_t now = after.committed.value_or(was);
   if (now == was) return;
   actions.push_back({ActionKind::Committed,
-                     now < was       ? fmt::format("lowers its commit from {} to {}", was, now)
-                     : now - was > 1 ? fmt::format("commits entries {} to {}", was + 1, now)
-                                     : fmt::format("commits entry {}", now),
+                     now < was       ? std::format("lowers its commit from {} to {}", was, now)
+                     : now - was > 1 ? std::format("commits entries {} to {}", was + 1, now)
+                                     : std::format("commits entry {}", now),
                      {},
                      patternOf(now < was, now == was + 1)});
 }
@@ -91,7 +92,7 @@ void addChanges(const Step& step, ServerId sender, std::vector<Action>& actions)
   const std::uint64_t covered = step.after.snapshotIndex.value_or(0);
   if (covered == step.before.snapshotIndex.value_or(0)) return;
   actions.push_back(
-      {ActionKind::Snapshot, fmt::format("now has a snapshot up to entry {}", covered)});
+      {ActionKind::Snapshot, std::format("now has a snapshot up to entry {}", covered)});
 }
 
 }  // namespace raft::autograder::story

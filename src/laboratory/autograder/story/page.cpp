@@ -1,10 +1,9 @@
-// A program's run in the form that the page reads (page/ui/run.ts).
+// A program's run in the form that the page reads (page/ui/data/run.ts).
 #include <algorithm>
 #include <array>
 #include <deque>
+#include <format>
 #include <map>
-
-#include <fmt/format.h>
 
 #include "autograder/limits.h"
 #include "autograder/story/page_servers.h"
@@ -79,7 +78,7 @@ Json alarmOf(const Finding& finding) {
 
 std::string headingOf(const Finding& finding) {
   if (finding.section.empty()) return "The program breaks the protocol";
-  return fmt::format("The rule “{}” is broken ({})", finding.rule, finding.section);
+  return std::format("The rule “{}” is broken ({})", finding.rule, finding.section);
 }
 
 class RunWriter {

@@ -1,8 +1,7 @@
 #include "autograder/story/page_servers.h"
 
 #include <algorithm>
-
-#include <fmt/format.h>
+#include <format>
 
 #include "autograder/limits.h"
 #include "autograder/story/phrases.h"
@@ -128,7 +127,7 @@ void PageServers::addApplied(Server& server, Json& patch) const {
   for (const auto& [index, command] : std::exchange(server.applied, {})) {
     const auto at = std::ranges::lower_bound(indexes_, index);
     if (at == indexes_.end()) break;
-    patch["machine"][fmt::format("{}: {}", index, command)] = true;
+    patch["machine"][std::format("{}: {}", index, command)] = true;
     if (reportedKeys_.contains("log")) continue;
     const auto column = static_cast<std::size_t>(at - indexes_.begin()) + 1;
     // The page's logs have no gaps, so an index that a server skips gets an entry without a text.

@@ -1,11 +1,9 @@
 #include "autograder/story/passages.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <span>
-
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "autograder/story/changes.h"
 #include "autograder/words.h"
@@ -23,7 +21,7 @@ std::string shortList(std::vector<std::string> words) {
   if (words.size() > maxListed + 1) {
     const std::size_t more = words.size() - maxListed;
     words.erase(words.begin() + maxListed - 1, words.end() - 1);
-    words.insert(words.end() - 1, fmt::format("{} more", more));
+    words.insert(words.end() - 1, std::format("{} more", more));
   }
   return text::andList(words);
 }
@@ -90,7 +88,7 @@ class Narrator {
     const std::string_view why = lost.why == trace::Lost::LinkDown       ? ": the link is cut"
                                  : lost.why == trace::Lost::ReceiverDown ? ": the receiver is down"
                                                                          : "";
-    const std::string words = fmt::format("The network loses {}{}", routeOf(lost.message), why);
+    const std::string words = std::format("The network loses {}{}", routeOf(lost.message), why);
     // A cut link or a crash is shown once, and not with each message that it loses.
     const Message& message = record_.messages[lost.message];
     const std::string pattern = patternOf(out_.labels[lost.message].name, message.from, message.to,
@@ -162,7 +160,7 @@ class Narrator {
 
   std::string routeOf(std::uint64_t id) const {
     const Message& message = record_.messages[id];
-    return fmt::format("{} from {} to {}", out_.labels[id].name, nameOf(message.from),
+    return std::format("{} from {} to {}", out_.labels[id].name, nameOf(message.from),
                        nameOf(message.to));
   }
 
@@ -177,10 +175,10 @@ class Narrator {
 
   std::string commandOf(std::uint64_t id) const {
     return record_.isCommand(id) ? excerpt(record_.commands[id - 1], 32)
-                                 : fmt::format("command {}", id);
+                                 : std::format("command {}", id);
   }
   std::string readOf(std::uint64_t id) const {
-    return fmt::format("read {} of {}", id - firstReadId + 1,
+    return std::format("read {} of {}", id - firstReadId + 1,
                        excerpt(record_.reads[id - firstReadId], 32));
   }
 
@@ -193,7 +191,7 @@ class Narrator {
       case Step::Cause::Time: return {ActionKind::Woken, "is woken"};
       case Step::Cause::Command:
         return {ActionKind::Command,
-                fmt::format("is offered {}{}", commandOf(step.message),
+                std::format("is offered {}{}", commandOf(step.message),
                             step.message <= offered_ ? " again, as a retry" : ""),
                 {},
                 patternOf(withoutDigits(commandOf(step.message)), step.message <= offered_)};
@@ -204,7 +202,7 @@ class Narrator {
     const bool isCopy = arrived_[step.message];
     const bool isLate = now() - message.sent > record_.timeout / 6;
     return {ActionKind::Received,
-            fmt::format("receives {}{} from {}{}{}", isCopy ? "a copy of " : "",
+            std::format("receives {}{} from {}{}{}", isCopy ? "a copy of " : "",
                         out_.labels[step.message].name, nameOf(message.from),
                         contentOf(step.message, columns),
                         isLate ? ", sent at " + timeText(message.sent) : ""),
@@ -212,7 +210,7 @@ class Narrator {
   }
 
   Action answerOf(const ReplyLine& reply) const {
-    return {ActionKind::Replied, fmt::format("answers {} with {}", readOf(reply.id),
+    return {ActionKind::Replied, std::format("answers {} with {}", readOf(reply.id),
                                              excerpt(reply.value.value_or("no value"), 32))};
   }
 
@@ -228,13 +226,13 @@ class Narrator {
           keys.push_back("`" + excerpt(key, 24) + "`");
         }
       } else if (const auto* entry = std::get_if<AppliedLine>(&line)) {
-        applied.push_back(fmt::format("{} at index {}", excerpt(entry->command, 32), entry->index));
+        applied.push_back(std::format("{} at index {}", excerpt(entry->command, 32), entry->index));
       } else if (const auto* reply = std::get_if<ReplyLine>(&line)) {
         if (!record_.isRead(reply->id)) confirmed.push_back(commandOf(reply->id));
         if (record_.isRead(reply->id)) actions.push_back(answerOf(*reply));
       } else if (const auto* restored = std::get_if<RestoredLine>(&line)) {
         actions.push_back({ActionKind::Snapshot,
-                           fmt::format("restores its state up to index {}", restored->index),
+                           std::format("restores its state up to index {}", restored->index),
                            {},
                            "restores"});
       }
@@ -242,7 +240,7 @@ class Narrator {
     for (const AppliedText& each : appliedIn(step)) {
       const bool isNoOp = each.command.empty() || each.command == "null";
       if (each.isString || isNoOp || step.linesBeforeCrash) continue;
-      applied.push_back(fmt::format("{} at index {}", excerpt(each.command, 32), each.index));
+      applied.push_back(std::format("{} at index {}", excerpt(each.command, 32), each.index));
     }
     std::ranges::sort(keys);
     keys.erase(std::ranges::unique(keys).begin(), keys.end());
@@ -250,7 +248,7 @@ class Narrator {
       actions.push_back({ActionKind::Stored,
                          "stores " + shortList(keys),
                          {},
-                         withoutDigits(fmt::format("{}", fmt::join(keys, "\n")))});
+                         withoutDigits(text::joined(keys, "\n"))});
     if (!applied.empty())
       actions.push_back(
           {ActionKind::Applied, "applies " + shortList(applied), {}, listPattern(applied)});
@@ -274,7 +272,7 @@ class Narrator {
       out_.quiet[id] = isUsual && !changes;
       isNews = isNews || !isUsual;
       actions.push_back({ActionKind::Sent,
-                         fmt::format("sends {} to {}{}", label.name, nameOf(line.to),
+                         std::format("sends {} to {}{}", label.name, nameOf(line.to),
                                      contentOf(id, wholeBodyColumns)),
                          id, patternOf(line.to, messagePattern(id))});
     }
@@ -290,7 +288,7 @@ class Narrator {
     std::vector<std::string> parts;
     parts.reserve(receivers.size());
     for (const auto& [name, to] : receivers) {
-      parts.push_back(fmt::format("{} to {}", name, namesOf(to)));
+      parts.push_back(std::format("{} to {}", name, namesOf(to)));
     }
     if (inFull && sent.size() == 1) {
       parts[0] += contentOf(sent[0], bodyColumns);
@@ -311,11 +309,11 @@ class Narrator {
     if (!step.answer.done) clauses.emplace_back("does not finish this step");
     const std::string name = nameOf(step.server);
     if (step.cause == Step::Cause::Time && !clauses.empty() && !isCulprit && step.answer.done) {
-      return fmt::format("{} {}.", name, text::andList(clauses));
+      return std::format("{} {}.", name, text::andList(clauses));
     }
     const std::string cause = isCulprit ? actions[0].words : causeOf(step, bodyColumns).words;
-    return clauses.empty() ? fmt::format("{} {}.", name, cause)
-                           : fmt::format("{} {}. It {}.", name, cause, text::andList(clauses));
+    return clauses.empty() ? std::format("{} {}.", name, cause)
+                           : std::format("{} {}. It {}.", name, cause, text::andList(clauses));
   }
 
   const Record& record_;

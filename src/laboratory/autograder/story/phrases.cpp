@@ -1,11 +1,11 @@
 #include "autograder/story/phrases.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <ranges>
 #include <set>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "autograder/process/json_slice.h"
@@ -27,18 +27,18 @@ std::string rpcName(const Rpc& rpc) {
 }
 
 std::string rpcDetails(const Rpc& rpc) {
-  const std::string place = fmt::format("entry {} of term {}", rpc.logIndex, rpc.logTerm);
+  const std::string place = std::format("entry {} of term {}", rpc.logIndex, rpc.logTerm);
   if (rpc.kind == Rpc::Kind::RequestVote) {
     return rpc.logIndex == 0 && rpc.logTerm == 0 ? ", empty log" : ", last " + place;
   }
   if (rpc.kind != Rpc::Kind::AppendEntries) {
-    return rpc.matchIndex && rpc.accepted ? fmt::format(", matchIndex {}", *rpc.matchIndex) : "";
+    return rpc.matchIndex && rpc.accepted ? std::format(", matchIndex {}", *rpc.matchIndex) : "";
   }
   const bool isAtStart = rpc.logIndex == 0 && rpc.logTerm == 0;  // another term must show
   if (rpc.entries.empty() && isAtStart && rpc.leaderCommit == 0) return ", prevLogIndex 0";
   const std::string count =
       rpc.entries.empty() ? "" : text::counted(rpc.entries.size(), "entry", "entries") + " ";
-  return fmt::format(", {}{}, leaderCommit {}", count,
+  return std::format(", {}{}, leaderCommit {}", count,
                      isAtStart ? "at the start of the log" : "after " + place, rpc.leaderCommit);
 }
 
@@ -86,7 +86,7 @@ std::string bodyText(std::string_view body, std::string_view name, std::uint32_t
   std::string out;
   for (const std::string& member : membersOf(body.substr(0, std::size_t{16} * maxColumns))) {
     if (member.starts_with("_rpc ")) continue;  // an adapter's own
-    const auto names = [&](const char* key) { return member == fmt::format("{} {}", key, name); };
+    const auto names = [&](const char* key) { return member == std::format("{} {}", key, name); };
     if (std::ranges::none_of(typeKeys, names)) out += (out.empty() ? "" : ", ") + member;
   }
   return excerpt(out, maxColumns);
@@ -137,18 +137,18 @@ std::string linksSubject(const Links& links, std::uint32_t servers) {
   for (ServerId server : ServerSet::firstServers(servers)) {
     const auto touches = [&](auto link) { return link.first == server || link.second == server; };
     if (links.size() == std::size_t{2} * (servers - 1) && std::ranges::all_of(links, touches)) {
-      return fmt::format("The links of {} are", nameOf(server));
+      return std::format("The links of {} are", nameOf(server));
     }
   }
   std::vector<std::string> names;
   for (const auto& [from, to] : links) {
     const bool both = links.contains({to, from});
     if (both && to < from) continue;
-    names.push_back(fmt::format("{} {} {}", nameOf(from), both ? "–" : "→", nameOf(to)));
+    names.push_back(std::format("{} {} {}", nameOf(from), both ? "–" : "→", nameOf(to)));
   }
-  if (names.size() > 6) return fmt::format("{} links are", names.size());
-  return names.size() == 1 ? fmt::format("The link {} is", names[0])
-                           : fmt::format("The links {} are", text::andList(names));
+  if (names.size() > 6) return std::format("{} links are", names.size());
+  return names.size() == 1 ? std::format("The link {} is", names[0])
+                           : std::format("The links {} are", text::andList(names));
 }
 
 }  // namespace
@@ -199,7 +199,7 @@ Label labelOf(const SendLine& line) {
 
 std::string contentOf(const SendLine& line, const Label& label, std::uint32_t maxColumns) {
   const Rpc* rpc = rpcOf(line);
-  const std::string content = rpc ? fmt::format("term {}{}", rpc->term, rpcDetails(*rpc))
+  const std::string content = rpc ? std::format("term {}{}", rpc->term, rpcDetails(*rpc))
                                   : bodyText(line.body, label.name, maxColumns);
   return content.empty() ? "" : " (" + content + ")";
 }
@@ -211,7 +211,7 @@ std::string contentPatternOf(const SendLine& line, const Label& label, std::uint
            withoutDigits(bodyText(line.body, label.name, maxColumns));
   const bool isFirstHeartbeat =
       rpc->entries.empty() && rpc->logIndex == 0 && rpc->leaderCommit == 0;
-  return fmt::format("{} {} {} {} {} {}", static_cast<int>(rpc->kind), rpc->accepted,
+  return std::format("{} {} {} {} {} {}", static_cast<int>(rpc->kind), rpc->accepted,
                      rpc->accepted && rpc->matchIndex, rpc->logIndex == 0,
                      std::min<std::size_t>(rpc->entries.size(), 2), isFirstHeartbeat);
 }
@@ -234,8 +234,8 @@ std::string entriesAfter(const Terms& log, std::size_t skipped) {
   }
   const std::string terms = (runs.size() == 1 ? "term " : "terms ") + text::andList(runs);
   return skipped + 1 == log.size()
-             ? fmt::format("entry {} of {}", log.size(), terms)
-             : fmt::format("entries {} to {} of {}", skipped + 1, log.size(), terms);
+             ? std::format("entry {} of {}", log.size(), terms)
+             : std::format("entries {} to {} of {}", skipped + 1, log.size(), terms);
 }
 
 std::size_t commonEntries(const ReportedState& one, const ReportedState& other) {
@@ -253,14 +253,14 @@ std::string_view roleText(RoleName role) {
 
 std::string stateText(const ReportedState& state) {
   std::string out;
-  if (state.role) out += fmt::format(" as a {}", roleText(*state.role));
-  if (state.term) out += fmt::format(" in term {}", *state.term);
+  if (state.role) out += std::format(" as a {}", roleText(*state.role));
+  if (state.term) out += std::format(" in term {}", *state.term);
   std::vector<std::string> has;
   if (state.votedFor) {
     has.push_back(*state.votedFor == 0 ? "no vote" : "a vote for " + nameOf(*state.votedFor));
   }
   const std::uint64_t covered = state.snapshotIndex.value_or(0);
-  if (covered != 0) has.push_back(fmt::format("a snapshot up to entry {}", covered));
+  if (covered != 0) has.push_back(std::format("a snapshot up to entry {}", covered));
   if (state.log) {
     has.push_back(state.log->size() <= covered ? "an empty log"
                                                : entriesAfter(*state.log, covered));
@@ -294,7 +294,7 @@ std::string linksText(std::span<const trace::LinkChanged> changes, std::uint32_t
   }
   std::string out;
   for (const auto& [condition, links] : byCondition) {
-    out += fmt::format("{}{} {}", out.empty() ? "" : ". ", linksSubject(links, servers), condition);
+    out += std::format("{}{} {}", out.empty() ? "" : ". ", linksSubject(links, servers), condition);
   }
   return out.empty() ? "The network changes" : out;
 }

@@ -1,10 +1,9 @@
 #include "autograder/story/story.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <ranges>
-
-#include <fmt/format.h>
 
 #include "autograder/judge/rules.h"
 #include "autograder/story/causes.h"
@@ -94,7 +93,7 @@ void foldRepeats(std::vector<Candidate>& all, std::optional<std::size_t> culprit
     if (group.size() < minRepeatsToFold) continue;
     Candidate* last = group.back();
     last->times = group.size();
-    last->event.line.sentence += fmt::format(" ({} times like this since {})", group.size(),
+    last->event.line.sentence += std::format(" ({} times like this since {})", group.size(),
                                              timeText(group.front()->event.line.time));
     for (Candidate* each : group) {
       if (each != last && !causes.contains(each->event.passage)) each->action = nullptr;
@@ -154,7 +153,7 @@ void prioritizeCauses(std::vector<Candidate>& all, const Record& record, const N
 void appendLines(std::string& out, std::string_view head, std::string_view lines) {
   while (!lines.empty()) {
     const std::string_view line = lines.substr(0, lines.find('\n'));
-    out += fmt::format("{} {}\n", head, text::printable(line));
+    out += std::format("{} {}\n", head, text::printable(line));
     lines.remove_prefix(std::min(lines.size(), line.size() + 1));
   }
 }
@@ -203,7 +202,7 @@ std::string transcriptOf(const Record& record) {
   std::string out = "# <- to a server   -> from it   .. printed by it   !! a fault or a finding\n";
   const auto add = [&](Time time, std::string_view who, std::string_view sign,
                        std::string_view lines) {
-    story::appendLines(out, fmt::format("{:>9} {:2} {}", story::timeText(time), who, sign), lines);
+    story::appendLines(out, std::format("{:>9} {:2} {}", story::timeText(time), who, sign), lines);
   };
   auto passage = narration.passages.begin();
   for (std::size_t i = 0; i < record.events.size(); ++i) {

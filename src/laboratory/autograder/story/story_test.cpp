@@ -1,8 +1,8 @@
 #include "autograder/story/story.h"
 
+#include <format>
 #include <map>
 
-#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 namespace raft::autograder::story_test {
@@ -12,10 +12,10 @@ using std::chrono::milliseconds;
 using Lines = std::vector<std::string>;
 
 std::string done(std::string_view state = "") {
-  return fmt::format(R"({{"type":"done","state":{{{}}}}})", state);
+  return std::format(R"({{"type":"done","state":{{{}}}}})", state);
 }
 std::string send(int to, std::string_view body) {
-  return fmt::format(R"({{"type":"send","to":"n{}","body":{}}})", to, body);
+  return std::format(R"({{"type":"send","to":"n{}","body":{}}})", to, body);
 }
 std::string heartbeat(int to) {
   return send(to, R"({"type":"AppendEntries","term":1,"leaderId":"n1","prevLogIndex":0,)"
@@ -98,7 +98,7 @@ TEST_F(Story, LeavesOutTicksAndHeartbeats) {
   for (int i = 1; i < 20; ++i) {
     wake(3, {heartbeat(1), done()});
     deliverLast({done()});
-    wake(1, {send(2, fmt::format(R"({{"type":"beat","number":{}}})", i)), done()});
+    wake(1, {send(2, std::format(R"({{"type":"beat","number":{}}})", i)), done()});
     wake(2, {done()});
   }
   EXPECT_EQ(told(), Lines{"n1 sends beat to n2 (number 0)."});
@@ -131,7 +131,7 @@ TEST_F(Story, ASecondVoteComesWithTheStepThatClearedTheFirst) {
 
 TEST_F(Story, FoldsRepeatedElections) {
   for (int term = 1; term <= 30; ++term, now += milliseconds(200)) {
-    wake(1, {done(fmt::format(R"("role":"candidate","term":{})", term))});
+    wake(1, {done(std::format(R"("role":"candidate","term":{})", term))});
   }
   EXPECT_EQ(told(), Lines{"n1 becomes a candidate in term 30. (30 times like this since 100 ms)"});
 }

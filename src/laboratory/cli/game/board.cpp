@@ -1,11 +1,10 @@
 #include "cli/game/board.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <utility>
 #include <vector>
-
-#include <fmt/ranges.h>
 
 #include "cli/game/servers.h"
 #include "raft/quorum.h"
@@ -37,9 +36,10 @@ std::string networkText(const scenario::Run& run) {
     }
   }
   std::vector<std::string> parts;
-  if (groups.size() > 1) parts.push_back(fmt::format("the partition {}", fmt::join(groups, " | ")));
+  if (groups.size() > 1)
+    parts.push_back(std::format("the partition {}", text::joined(groups, " | ")));
   if (!cuts.empty()) parts.push_back("cuts at " + text::andList(cuts));
-  return parts.empty() ? "" : fmt::format(", with {}", fmt::join(parts, " and "));
+  return parts.empty() ? "" : std::format(", with {}", text::joined(parts, " and "));
 }
 
 const char* roleText(const sim::World& world, ServerId id) {
@@ -56,7 +56,7 @@ std::string valuesText(const sim::World& world, ServerId id) {
     values.push_back(trace::commandText(key) + "=" +
                      trace::commandText(std::string_view(kv::word(value.bytes())), longestCommand));
   });
-  return values.empty() ? "none" : fmt::format("{}", fmt::join(values, " "));
+  return values.empty() ? "none" : text::joined(values, " ");
 }
 
 // A stopped server has only its disk.
@@ -108,7 +108,7 @@ class Logs {
     const std::string meaning = entry.type == EntryType::Command
                                     ? trace::commandText(entry.command, longestCommand)
                                     : trace::entryMeaning(entry);
-    return fmt::format("{} ({}){}", trace::entryText(index, entry.term), meaning,
+    return std::format("{} ({}){}", trace::entryText(index, entry.term), meaning,
                        conflicts(id, index) ? "!" : "");
   }
   // The indexes that fit, with their widths. The ends of the logs and their first differences go
@@ -188,11 +188,11 @@ std::string statusOf(const scenario::Run& run, const ServerSet& shown, Time now,
   const sim::World& world = run.world();
   const bool isWide = width >= 70;
   std::string out =
-      text::wrapped(fmt::format("At {}{}:", scenario::durationText(now), networkText(run)), width);
+      text::wrapped(std::format("At {}{}:", scenario::durationText(now), networkText(run)), width);
   const auto addRow = [&](const std::string& name, const char* role, const std::string& term,
                           const std::string& vote, const std::string& commit,
                           const std::string& values) {
-    const std::string cells = fmt::format("  {:<6}  {:<9}  {:<4}  {:<{}}  {:<{}}  ", name, role,
+    const std::string cells = std::format("  {:<6}  {:<9}  {:<4}  {:<{}}  {:<{}}  ", name, role,
                                           term, vote, isWide ? 9 : 6, commit, isWide ? 12 : 6);
     const std::uint32_t indent = text::columns(cells);
     const std::uint32_t room = std::max(width, indent + 6) - indent;
@@ -226,16 +226,16 @@ std::string valuesOf(const std::string& key, const ServerSet& shown, const scena
   for (ServerSet left = up; !left.empty();) {
     const std::string value = valueAt(left.contains(authority) ? authority : *left.begin());
     const ServerSet alike = those(left, [&](ServerId id) { return valueAt(id) == value; });
-    parts.push_back(fmt::format("{} on {}", value, run.names().of(alike)));
+    parts.push_back(std::format("{} on {}", value, run.names().of(alike)));
     left = left - alike;
   }
   std::vector<std::string> sentences;
-  if (!up.empty()) sentences.push_back(fmt::format("{} {}.", key, fmt::join(parts, ", but ")));
+  if (!up.empty()) sentences.push_back(std::format("{} {}.", key, text::joined(parts, ", but ")));
   if (const ServerSet down = shown - up; !down.empty())
     sentences.push_back(trace::Phrase(run.names())("% {is|are} stopped.", down));
   if (std::string why = board::whyUnapplied(key, up, run); !why.empty())
     sentences.push_back(std::move(why));
-  return fmt::format("{}", fmt::join(sentences, " "));
+  return text::joined(sentences, " ");
 }
 
 }  // namespace raft::cli::game

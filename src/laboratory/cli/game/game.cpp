@@ -1,6 +1,7 @@
 #include "cli/game/game.h"
 
 #include <deque>
+#include <format>
 #include <tuple>
 
 #include "cli/game/advice.h"
@@ -131,7 +132,7 @@ std::string Game::make(std::span<const Clause> actions) {
                                     : stepsOf(action, trial);
     if (!steps) return withHelp(wrong, action);
     for (const std::string& step : *steps)
-      next.steps += fmt::format("  - at: {}\n    {}\n", scenario::durationText(now()), step);
+      next.steps += std::format("  - at: {}\n    {}\n", scenario::durationText(now()), step);
     const scenario::Read& read = reads.emplace_back(
         scenario::readYaml(yamlOf(next), scenario::Contradictions::AreLeftToTheRun));
     if (!read.scenario) return withHelp(read.mistakes.front().message, action);
@@ -159,7 +160,7 @@ std::string Game::load(const std::string& saved) {
   const scenario::Read read = scenario::readYaml(saved);
   if (!read.scenario) {
     const auto& first = read.mistakes.front();
-    return fmt::format("line {}: {}", first.at.line, first.message);
+    return std::format("line {}: {}", first.at.line, first.message);
   }
   const scenario::Scenario& given = *read.scenario;
   std::vector<Script> moves;
@@ -183,7 +184,7 @@ std::string Game::load(const std::string& saved) {
   scenario::Run trial(given);
   performSteps(trial, nullptr);
   if (const scenario::Result result = trial.result(); !result.failures.empty())
-    return fmt::format("line {}: {}", result.failures[0].at.line, result.failures[0].instead);
+    return std::format("line {}: {}", result.failures[0].at.line, result.failures[0].instead);
   history_ = std::move(moves);
   replay();
   return {};
@@ -217,7 +218,7 @@ const scenario::Run& Game::run() const { return playback_->run; }
 
 // As in the demo, the first command has index 1, and messages that leave together arrive together.
 std::string Game::yamlOf(const Script& script) {
-  return fmt::format("{}servers: {}\nseed: {}\nno-op: off\nnetwork: 2 ms\n{}{}until: {}\n",
+  return std::format("{}servers: {}\nseed: {}\nno-op: off\nnetwork: 2 ms\n{}{}until: {}\n",
                      titleLine, script.servers, script.seed, script.steps.empty() ? "" : "steps:\n",
                      script.steps, scenario::durationText(script.until));
 }

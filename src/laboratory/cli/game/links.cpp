@@ -1,10 +1,9 @@
 #include "cli/game/links.h"
 
 #include <algorithm>
+#include <format>
 #include <iterator>
 #include <sstream>
-
-#include <fmt/ranges.h>
 
 #include "cli/game/servers.h"
 #include "cli/game/words.h"
@@ -85,7 +84,7 @@ struct Translator {
     for (const ServerSet& group : groups) {
       if (!group.empty()) lists.push_back(listOf(group, run));
     }
-    return fmt::format("partition: [{}]", fmt::join(lists, ", "));
+    return std::format("partition: [{}]", text::joined(lists, ", "));
   }
   std::vector<ServerSet> groupsOf(const sim::Network& network) const {
     std::vector<ServerSet> groups;
@@ -116,7 +115,7 @@ struct Translator {
     Steps links;
     for (const ServerId one : from) {
       for (const ServerId other : to)
-        links.push_back(fmt::format("{} {} {}", run.names().of(one), arrow, run.names().of(other)));
+        links.push_back(std::format("{} {} {}", run.names().of(one), arrow, run.names().of(other)));
     }
     return links;
   }
@@ -130,7 +129,7 @@ struct Translator {
   }
 
   Parsed<Steps> cut(const ServerSet& from, const ServerSet& to, const char* arrow) const {
-    return {Steps{fmt::format("cut: [{}]", fmt::join(linksBetween(from, to, arrow), ", "))}};
+    return {Steps{std::format("cut: [{}]", text::joined(linksBetween(from, to, arrow), ", "))}};
   }
   Parsed<Steps> separate(Verb verb, const std::string& typed) const {
     const std::string sides = withBarsBetweenGroups(typed);
@@ -256,17 +255,17 @@ struct Translator {
     const Steps rejoined = linksWhere(
         [&](ServerId a, ServerId b) { return wanted.isUp(a, b) && !now.groupOf(a).contains(b); });
     Steps steps;
-    if (!mended.empty()) steps.push_back(fmt::format("mend: [{}]", fmt::join(mended, ", ")));
+    if (!mended.empty()) steps.push_back(std::format("mend: [{}]", text::joined(mended, ", ")));
     const std::vector<ServerSet> groups = groupsOf(wanted);
     if (groups == groupsOf(now)) return steps;
     if (groups.size() == 1 && cuts.empty()) return {"heal: all"};
     // A run refuses a single group that brings no link back.
     if (groups.size() == 1 && rejoined.empty())
-      return {"heal: all", fmt::format("cut: [{}]", fmt::join(cuts, ", "))};
+      return {"heal: all", std::format("cut: [{}]", text::joined(cuts, ", "))};
     steps.push_back(partitionInto(groups));
     const Steps added = linksWhere(
         [&](ServerId a, ServerId b) { return !wanted.link(a, b).up && now.link(a, b).up; });
-    if (!added.empty()) steps.push_back(fmt::format("cut: [{}]", fmt::join(added, ", ")));
+    if (!added.empty()) steps.push_back(std::format("cut: [{}]", text::joined(added, ", ")));
     return steps;
   }
 
@@ -287,7 +286,7 @@ struct Translator {
           return a.contains(one) && b.contains(other);
         });
     for (std::string& link : links) link += ": " + loss;
-    return {Steps{fmt::format("network: {{links: {{{}}}}}", fmt::join(links, ", "))}};
+    return {Steps{std::format("network: {{links: {{{}}}}}", text::joined(links, ", "))}};
   }
 };
 

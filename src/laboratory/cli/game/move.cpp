@@ -1,8 +1,7 @@
 #include "cli/game/move.h"
 
 #include <algorithm>
-
-#include <fmt/ranges.h>
+#include <format>
 
 #include "cli/game/links.h"
 #include "cli/game/servers.h"
@@ -33,12 +32,12 @@ struct Translator {
   const ServerSet up = those(all, [this](ServerId id) { return world.isUp(id); });
 
   void add(const char* key, const ServerSet& servers, Steps& steps) const {
-    if (!servers.empty()) steps.push_back(fmt::format("{}: {}", key, listOf(servers, run)));
+    if (!servers.empty()) steps.push_back(std::format("{}: {}", key, listOf(servers, run)));
   }
   Parsed<Steps> onServers(const char* key, const std::string& typed, const ServerSet& able) const {
     const Parsed<ServerSet> servers = parseServers(typed, able, run);
     if (!servers.value) return Wrong("{}", servers.wrong);
-    return {Steps{fmt::format("{}: {}", key, listOf(*servers.value, run))}};
+    return {Steps{std::format("{}: {}", key, listOf(*servers.value, run))}};
   }
 
   // Servers.
@@ -91,7 +90,7 @@ struct Translator {
     if (!servers.value) return Wrong("{}", servers.wrong);
     Steps steps;
     for (const ServerId id : *servers.value) {
-      steps.push_back(fmt::format("disk: {{{}: {}}}", run.names().of(id),
+      steps.push_back(std::format("disk: {{{}: {}}}", run.names().of(id),
                                   text::inQuotes(key == "wipe" ? "is lost" : fault)));
     }
     return {steps};
@@ -132,7 +131,7 @@ struct Translator {
     const std::string quoted = text::inQuotes(*command.value);
     return {Steps{target.empty()
                       ? "propose: " + quoted
-                      : fmt::format("propose: {{command: {}, to: {}}}", quoted, target)}};
+                      : std::format("propose: {{command: {}, to: {}}}", quoted, target)}};
   }
 };
 

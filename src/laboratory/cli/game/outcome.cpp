@@ -1,10 +1,9 @@
 #include "cli/game/outcome.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <utility>
-
-#include <fmt/ranges.h>
 
 #include "kv/request.h"
 #include "raft/quorum.h"
@@ -41,7 +40,7 @@ std::string Scorer::fateOf(const Proposal& proposal, const explain::View& view) 
   if (isAcknowledged) {
     const bool isText =
         std::holds_alternative<kv::Other>(kv::parse(entry.command.bytes()).operation);
-    return fmt::format("The client has its acknowledgement: $commands {{is|are}} committed{}.",
+    return std::format("The client has its acknowledgement: $commands {{is|are}} committed{}.",
                        isText ? ", as mere text" : "");
   }
   if (view.committed->matches(index, entry.term))
@@ -51,7 +50,7 @@ std::string Scorer::fateOf(const Proposal& proposal, const explain::View& view) 
     return log.matches(index, entry.term);
   });
   if (holders.empty() || index <= view.committed->lastIndex()) return "$commands {is|are} lost.";
-  return fmt::format("$commands {{is|are}} on {} of {} servers, and not committed.", holders.size(),
+  return std::format("$commands {{is|are}} on {} of {} servers, and not committed.", holders.size(),
                      view.all().size());
 }
 
@@ -111,7 +110,7 @@ std::string Scorer::takeOutcome(const scenario::Run& run) {
   if (isPlain) sentences.push_back(leads);
   if (run.isViolated()) sentences.emplace_back("A property of Raft is violated.");
   hasElected_ = false;
-  return fmt::format("{}", fmt::join(sentences, " "));
+  return text::joined(sentences, " ");
 }
 
 }  // namespace raft::cli::game

@@ -1,6 +1,7 @@
 // `raftlab play`: a prompt on the simulated cluster.
 #include <algorithm>
 #include <filesystem>
+#include <format>
 #include <sstream>
 
 #include <unistd.h>
@@ -74,7 +75,7 @@ class Prompt {
 
   bool obey(const std::string& line) {
     if (line.size() > longestLine)
-      return decline(fmt::format("the line is too long: expected {} bytes at most", longestLine));
+      return decline(std::format("the line is too long: expected {} bytes at most", longestLine));
     const std::vector<std::string> offers = std::exchange(offers_, {});
     const std::uint64_t number = text::parseCount(text::trimmed(line)).value_or(0);
     if (0 < number && number <= offers.size()) return ask(offers[number - 1]);
@@ -204,7 +205,7 @@ class Prompt {
     const std::uint64_t undone = game_.undo(count);
     if (undone == 0) return decline("there is no move to undo");
     if (undone < count && count != UINT64_MAX)
-      say(fmt::format("The game had only {} to undo, not {}.", text::counted(undone, "move"),
+      say(std::format("The game had only {} to undo, not {}.", text::counted(undone, "move"),
                       count));
     printStatus();
     return true;

@@ -1,8 +1,8 @@
 #include "cli/game/servers.h"
 
 #include <algorithm>
-
-#include <fmt/ranges.h>
+#include <format>
+#include <ranges>
 
 #include "cli/game/words.h"
 #include "raft/quorum.h"
@@ -214,8 +214,8 @@ class Reader {
     const auto own = std::ranges::find(typed, word, scenario::lowered);
     if (!text::nearest(word, roles) && (word.size() > 1 || word[0] < 'a' || word[0] > 'z'))
       return notUnderstood(
-          own == typed.end() ? word : fmt::format("{}", fmt::join(own, typed.end(), " ")));
-    const std::string names = fmt::format("{}", fmt::join(run_.scenario().names, ", "));
+          own == typed.end() ? word : text::joined(std::ranges::subrange(own, typed.end()), " "));
+    const std::string names = text::joined(run_.scenario().names, ", ");
     return {"there is no server {}{}", text::quoted(own == typed.end() ? word : *own),
             text::suggestion(word, roles, names + ", leader, follower or all")};
   }
@@ -255,7 +255,7 @@ scenario::Parsed<ServerSet> parseServers(const std::string& typed, const ServerS
 std::string listOf(const ServerSet& servers, const scenario::Run& run) {
   std::vector<std::string> names;
   for (const ServerId id : servers) names.push_back(run.names().of(id));
-  return fmt::format("[{}]", fmt::join(names, ", "));
+  return std::format("[{}]", text::joined(names, ", "));
 }
 
 }  // namespace raft::cli::game

@@ -2,9 +2,8 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <sstream>
-
-#include <fmt/ranges.h>
 
 #include "scenario/language/event_question.h"
 #include "text/text.h"
@@ -20,7 +19,7 @@ auto isListedIn(std::string_view list) {
 }
 
 std::string withBlanks(auto begin, auto end) {
-  return fmt::format("{}", fmt::join(begin, end, " "));
+  return text::joined(std::ranges::subrange(begin, end), " ");
 }
 
 }  // namespace
