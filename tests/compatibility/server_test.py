@@ -1,4 +1,4 @@
-"""Holds raftlab-server to the command lines and settings of each release.
+"""Gives raftlab-server the data directories, backups and settings files of each release.
 
 It follows the steps in each release's server/*.json (tests/released/README.md).
 """
@@ -15,8 +15,8 @@ import time
 import unittest.mock
 import urllib.request
 
-from compatibility.support import (CORRECT, RELEASES, broken_promises, fits, json_lines,
-                                   releases_with, run)
+from compatibility.support import (CORRECT, RELEASES, broken_promises, check_sums, fits,
+                                   json_lines, run)
 from server.support.servers import PROGRAM, Client, Server, ServerTest, listens, needs
 from support.marks import mark
 from support.process import PATIENCE, until
@@ -37,7 +37,7 @@ def wrong_replies(server, file):
 class Released(ServerTest):
     @classmethod
     def setUpClass(cls):
-        releases_with("server")  # fails if one has changed
+        check_sums()
         for variable in [name for name in os.environ if name.startswith("RAFTLAB_")]:
             del os.environ[variable]  # each would be a flag
 

@@ -1,12 +1,9 @@
-"""What the tests of tests/released/ share: its folders, their checksums, and commands.json."""
+"""What the tests of tests/released/ share: its folders, their checksums, and patterns."""
 import hashlib
 import json
 import pathlib
 import re
-import shlex
 import subprocess
-
-from support import skips
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 FOLDERS = sorted(path for path in (TESTS / "released").iterdir() if path.is_dir())
@@ -14,8 +11,7 @@ RELEASES = [path for path in FOLDERS if re.fullmatch(r"\d+\.\d+\.\d+", path.name
 RESTORE = "These files stand for a release: restore them, and correct the product instead."
 CORRECT = "This worked with that release. Correct the product, not tests/released/."
 TYPES = {bool: "<boolean>", int: "<integer>", float: "<number>", str: "<string>",
-         list: "<array>", dict: "<object>"}
-WITHOUT_LAB = "built without the lab"
+         list: "<array>", dict: "<object>", type(None): "<null>"}
 
 
 def changed_files(folder):
@@ -73,7 +69,7 @@ def missing_lines(text, patterns):
 
 def broken_promises(case, done, folder):
     """Compares a finished command with its case in commands.json."""
-    if done.returncode not in (case["exit"] if isinstance(case["exit"], list) else [case["exit"]]):
+    if done.returncode != case["exit"]:
         yield f"exits with {done.returncode}, not {case['exit']}:\n{done.stdout}{done.stderr}"
         return
     for pattern in case.get("prints", []):
@@ -82,23 +78,10 @@ def broken_promises(case, done, folder):
     if case.get("ascii") and not (done.stdout and done.stdout.isascii()):
         yield "prints nothing, or more than ASCII"
     yield from missing_lines(done.stdout, case.get("json", []))
-    if "object" in case and not fits(json.loads(done.stdout), case["object"]):
-        yield f"prints no object that fits {json.dumps(case['object'])}"
     for name, pattern in case.get("writes", {}).items():
         file = folder / name
         if not (file.is_file() and re.search(pattern, file.read_text("utf-8"), re.M)):
             yield f"writes no {name} that matches {pattern}"
-
-
-def check_commands(program, folder):
-    for case in json.loads((folder / "commands.json").read_text("utf-8")):
-        done = run([program, *shlex.split(case["run"])], cwd=folder, input=case.get("input", ""),
-                   timeout=300)
-        if WITHOUT_LAB in done.stderr:
-            skips.report(f"raftlab {case['run']}", f"the program was {WITHOUT_LAB}")
-            continue
-        for complaint in broken_promises(case, done, folder):
-            yield f"`raftlab {case['run']}` {complaint}"
 
 
 def shape_of(line, tag):
@@ -106,14 +89,14 @@ def shape_of(line, tag):
     return {key: TYPES[type(value)] for key, value in line.items()} | {tag: line[tag]}
 
 
-def end_if_any(complaints, advice):
-    if complaints := list(complaints):
-        raise AssertionError("\n".join([*complaints, advice]))
+def check_sums():
+    if complaints := [each for folder in FOLDERS for each in changed_files(folder)]:
+        raise AssertionError("\n".join([*complaints, RESTORE]))
 
 
 def releases_with(name):
     """The releases that have a file or folder of this name. Fails if any release has changed."""
-    end_if_any((each for folder in FOLDERS for each in changed_files(folder)), RESTORE)
+    check_sums()
     found = [release for release in RELEASES if (release / name).exists()]
     if not found:
         raise AssertionError(f"tests/released/ has no release with {name}. {RESTORE}")

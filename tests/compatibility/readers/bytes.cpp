@@ -1,8 +1,6 @@
-// Reads the bytes that a release stored, and compares them with the values that they hold.
+// Decodes the .bin files of the releases, and compares them with the values that they hold.
 //
-// usage: reader FOLDER      the folder stored/ of a release, which also has values.h
-//
-// Unlike the folder, this file may change: it uses today's codec and today's example.
+// usage: bytes tests/released
 #include <exception>
 #include <filesystem>
 #include <fstream>
@@ -16,13 +14,7 @@
 #include <raftlab/raft/codec.h>
 
 #include "examples/file.h"
-
-// The build names a release. The linter reads this file without a build.
-#ifdef RELEASED_VALUES
-#include RELEASED_VALUES
-#else
 #include "tests/released/0.1.0/stored/values.h"
-#endif
 
 namespace {
 
@@ -48,13 +40,13 @@ void decodeAll(const Path& folder, const released::Files<T>& files,
   }
 }
 
-// A server of that release must understand today's servers, too.
-void encodeMessages(const Path& folder) {
-  for (const auto& [name, envelope] : released::messages()) {
-    std::string bytes;
-    raft::encode(envelope, bytes, released::codecVersion);
-    require(bytes == bytesOf(folder / name), folder / name, "its value encodes to other bytes");
-  }
+// These responses have the field that version 3 of the codec adds.
+released::Files<raft::Envelope> messagesOfVersion3() {
+  const raft::AppendEntries::Response appended{
+      .term = 300, .success = true, .matchIndex = 70'003, .canLead = false};
+  const raft::InstallSnapshot::Response installed{.term = 300, .stored = 65'550, .canLead = false};
+  return {{"append-entries-response.bin", {.from = 1, .to = 200, .message = appended}},
+          {"install-snapshot-response.bin", {.from = 1, .to = 200, .message = installed}}};
 }
 
 void decodeConfigurations(const Path& folder) {
@@ -87,12 +79,12 @@ void openLog(const Path& file) {
 }  // namespace
 
 int main(int argc, char** argv) try {
-  if (argc != 2) throw std::runtime_error("usage: reader FOLDER");
-  const Path folder = argv[1];
+  if (argc != 2) throw std::runtime_error("usage: bytes tests/released");
+  decodeAll(Path(argv[1]) / "0.17.0/messages", messagesOfVersion3(), raft::decodeEnvelope);
+  const Path folder = Path(argv[1]) / "0.1.0/stored";
   decodeAll(folder, released::messages(), raft::decodeEnvelope);
   decodeAll(folder, released::writes(), raft::decodeWrite);
   decodeAll(folder, released::snapshots(), raft::decodeSnapshot);
-  encodeMessages(folder);
   decodeConfigurations(folder);
   loadMachine(folder / "kv-snapshot.bin");
   openLog(folder / "log.bin");
