@@ -9,7 +9,7 @@ import shutil
 import subprocess
 import unittest
 
-from server.support.release import COMMITS, server_of
+from server.support.release import COMMIT, old_server
 from server.support.servers import PROGRAM
 from server.support.units import BACKUP, MEMBER, TIMER, UNITS
 from support.marks import THOROUGH, mark
@@ -54,10 +54,10 @@ class Systemd(ProcessTest):
         shutil.copytree(UNITS, root / "opt/new")
         shutil.copy(PROGRAM, root / "opt/new/raftlab-server")
         (root / "opt/old").mkdir()
-        shutil.copy(server_of("0.16.0"), root / "opt/old/raftlab-server")
+        shutil.copy(old_server(), root / "opt/old/raftlab-server")
         for unit in (MEMBER, BACKUP, TIMER):
             (root / "opt/old" / unit).write_bytes(subprocess.check_output(
-                ["git", "-C", ROOT, "show", f"{COMMITS['0.16.0']}:cmake/systemd/{unit}"]))
+                ["git", "-C", ROOT, "show", f"{COMMIT}:cmake/systemd/{unit}"]))
         shutil.copy(ROOT / "tests/deploy/support/systemd_guest.sh", root / "opt")
         (root / "etc/systemd/system/guest.service").write_text(GUEST_UNIT, "utf-8")
 

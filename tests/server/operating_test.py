@@ -1,6 +1,6 @@
 """Follows the guides deploying, security, users, operating and recovering of docs/server.
 
-upgrade_test.py and upgrade_from_version_1_test.py follow the rolling upgrade.
+upgrade_test.py follows the rolling upgrade.
 """
 
 from server.support.operating import DEPLOYING, OPERATING, RECOVERING, SECURITY, STEPS, Operator

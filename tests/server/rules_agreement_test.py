@@ -9,7 +9,7 @@ import os
 import random
 import re
 
-from server.support.release import server_of
+from server.support.release import old_server
 from server.support.servers import PATIENT, ServerTest, encode
 from support.marks import SLOW, mark
 
@@ -139,10 +139,18 @@ class RulesAgreement(ServerTest):
 
 @mark(tier=SLOW)
 class HeldVersion(ServerTest):
-    def test_release_0_16_gives_the_same_replies_and_verdicts(self):
-        old = self.member(*PATIENT)
-        old.command[0] = server_of("0.16.0")
-        servers = old.start(), self.single(*PATIENT, "--max-version", "5")
+    """The earlier release gives the same replies and verdicts."""
+
+    def test_version_5(self):
+        self.compare("5")
+
+    def test_version_6(self):
+        self.compare("6")
+
+    def compare(self, version):
+        old = self.member(*PATIENT, "--max-version", version)
+        old.command[0] = old_server()
+        servers = old.start(), self.single(*PATIENT, "--max-version", version)
         for server in servers:
             self.assertEqual(server.call("ACL", "SETUSER", "plain"), "OK")
         rows, categories = commands_of(old), old.call("ACL", "CAT")

@@ -7,7 +7,6 @@ import shutil
 
 from server.support.operating import (HOSTS, OPERATING, RECOVERING, SECURITY, STEPS, UNDOING,
                                       Upgrader, without_chance)
-from server.support.release import server_of
 from server.support.rescue import run
 from server.support.servers import PROGRAM
 from support import manual
@@ -40,8 +39,8 @@ class Runbooks(Upgrader):
         return set((self.machines / host / "etc/raftlab/raftlab.conf").read_text().splitlines())
 
     def play(self, seed):
-        """The upgrade begins before all else, since `restore` needs the new release."""
-        self.deploy(server_of("0.16.0"))
+        """The upgrade begins before all else, so that the procedures test today's program."""
+        self.deploy()
         users = manual.page("server/users").split("\n## ")
         self.follow(users[0] + users[1] + UNDOING["Keep a history"])
         self.type("db2# echo 'max-clients = 77' >> /etc/raftlab/raftlab.conf")

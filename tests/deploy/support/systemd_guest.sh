@@ -46,7 +46,7 @@ export REDISCLI_AUTH=secret
 mkdir -p /etc/raftlab/secrets
 (umask 077 && echo secret >/etc/raftlab/secrets/password)
 printf '%s\n' 'password-file = /run/credentials/raftlab.service/secret_password' \
-  'max-version = 5' 'timeout = 60s' | cat /opt/new/raftlab.conf - >$settings
+  'max-version = 6' 'timeout = 60s' | cat /opt/new/raftlab.conf - >$settings
 count=0
 
 : An upgrade, with the old units at first, and a rollback.
@@ -55,7 +55,7 @@ for pair in old/old new/old new/new old/old; do
   cycle
 done
 
-: The same for the only place where the old units accept a volume.
+: The same for data in /var/lib/private, where the units of releases up to 0.16.0 put it.
 start_over /var/lib/private
 cycle
 use new new

@@ -12,6 +12,7 @@ import shutil
 import signal
 import subprocess
 
+from server.support.release import old_server
 from server.support.servers import PROGRAM, Run, ServerTest
 from server.support.units import BACKUP, MEMBER, TIMER, run_backup, values
 from support import manual
@@ -198,30 +199,32 @@ class Operator(ServerTest):
 
 
 class Upgrader(Operator):
-    """Follows "Rolling upgrade" from an earlier release."""
+    """Follows "Rolling upgrade" from a real earlier release.
 
-    def adapted(self, text):
-        """A part of a guide, as it applies to that release."""
-        return text
+    The guide goes from version 5 to 6. That release knows both, so its package is held at 5.
+    """
 
     def step(self, heading):
-        self.follow(self.adapted(manual.section(OPERATING["Rolling upgrade"], heading)))
+        text = manual.section(OPERATING["Rolling upgrade"], heading)
+        self.follow(re.sub(r"GiB +5 ", "GiB  6, held at 5 ", text))
         self.check_data()
 
-    def deploy(self, old):
+    def deploy(self):
+        old = self.folder / "old-server"
+        old.write_text(f'#!/bin/sh\nRAFTLAB_MAX_VERSION=5 exec "{old_server()}" "$@"\n', "utf-8")
+        old.chmod(0o755)
         self.packages = {"old": old, "new": PROGRAM}
         self.installed = dict.fromkeys(HOSTS, old)
         self.follow(SECURITY["Create certificates"])
         for heading, text in DEPLOYING.items():
-            if heading != "5. Check the cluster":  # shows the status of this release
-                self.follow(self.adapted(text))
+            if heading != "5. Check the cluster":  # shows the latest version in force
+                self.follow(text)
         definition_of_admin = OPERATING["Check the status"].split("$ admin status")[0]
-        self.follow(self.adapted(definition_of_admin))
+        self.follow(definition_of_admin)
 
     def install_pinned(self):
         self.step("Install with the version pinned")
-        rows = [self.adapted(f"... {host}:8001 follower 3 0 ... held at 5 {host}:7001")
-                for host in HOSTS[:3]]
+        rows = [f"... {host}:8001 follower 3 0 ... held at 5 {host}:7001" for host in HOSTS[:3]]
         self.type("$ admin status", "...", *rows, "...")
 
     def roll_back_and_finalize(self):
