@@ -91,7 +91,7 @@ measure: {backwards: {from: B crashes, until: A crashes}}
         whole = measure(path, "--seeds", "1..2", "--csv", table)
         self.assertIn("\n' =1+1,1,", table.read_text("utf-8"))
         self.assertEqual(measure("--merge", table).stdout, whole.stdout)
-        table.write_text(table.read_text("utf-8").replace(",", "\t"), "utf-16")
+        table.write_text(table.read_text("utf-8").replace(",", "\t"), "utf-8-sig")
         self.assertIn("\n=1+1: the shares differ by up to 0.0 %",
                       measure(path, "--seeds", "1..2", "--compare", table).stdout)
 

@@ -70,16 +70,17 @@ class Mistakes(Program):
                               (b"max-reply =", "max-reply needs a value"),
                               (b"insecure = ture", "insecure: unknown value 'ture'"),
                               (b'join = "a:1', "join: the closing quote is missing"),
+                              (b"join = caf\xe9", "join: the byte 0xe9 is not text in UTF-8: save"),
                               (b"data = b", "data is given more than once")):
-            (self.folder / "f").write_bytes(b"# mine\r\n\r\ndata = a\r\n" + line)
+            (self.folder / "f").write_bytes(b"# caf\xe9\r\n\r\ndata = a\r\n" + line)
             self.refused(["serve", "--settings", "f"], f"f:4: {message}")
 
     def test_a_password_file_has_one_line_or_two(self):
-        for text, message in ((b"\xef\xbb\xbf\r\n", "is empty"), (b"a\nb\nc", "has more than two"),
-                              (b"a \r\n", "has whitespace"),
-                              ("a".encode("utf-16"), "is in UTF-16")):
+        for text, message in ((b"\xef\xbb\xbf\r\n", " is empty"), (b"a \r\n", " has whitespace"),
+                              (b"a\nb\nc", " has more than two"),
+                              ("a".encode("utf-16"), ", line 1: the byte 0xff is not text in")):
             (self.folder / "p").write_bytes(text)
-            self.refused(["serve", "--password-file", "p"], f"--password-file: 'p' {message}")
+            self.refused(["serve", "--password-file", "p"], f"--password-file: 'p'{message}")
 
     def test_help_and_version(self):
         self.assertRegex(self.ends(self.launch("--version"), 0), r"^raftlab-server \d+\.\d+\.\d+\n")

@@ -57,5 +57,19 @@ TEST(Text, ListsWords) {
   EXPECT_EQ(counted(0, "entry", "entries"), "0 entries");
 }
 
+TEST(Text, AFileHasLinesWithoutMarksAndEnds) {
+  const std::vector<std::string_view> lines = {"a", "", "b", "\ufeffc"};
+  EXPECT_EQ(linesOfFile("\ufeff\ufeffa\r\n\nb\r\ufeffc\n"), lines);
+}
+
+TEST(Text, AByteThatIsNotUtf8HasItsPlace) {
+  EXPECT_FALSE(firstForeignByte("\ufeffcafé\r\n").has_value());
+  const ForeignByte byte = firstForeignByte("é\r\n\rcaf\xe9 \xff").value_or(ForeignByte{});
+  EXPECT_EQ(byte.line, 3U);
+  EXPECT_EQ(byte.column, 4U);
+  EXPECT_EQ(byte.sentence, "the byte 0xe9 is not text in UTF-8: save the file as UTF-8");
+  EXPECT_TRUE(firstForeignByte({"a\0", 2}).has_value());
+}
+
 }  // namespace
 }  // namespace raft::text::text_test

@@ -4,29 +4,11 @@
 
 #include "trace/fact_list_test_support.h"
 #include "trace/narrator.h"
-#include "trace/step_facts.h"
 
 namespace raft::trace::notation_test {
 namespace {
 
 const Names abc({"A", "B", "C"});
-
-TEST(Notation, AReasonIsAStringAndACitation) {
-  using Returned = decltype(reasonFor(std::declval<What>(), std::declval<Circumstances>()));
-  const auto reason = []() -> Returned { return Phrase::Cited{"late", "5.1"}; };
-  const std::string& plain = reason();
-  EXPECT_TRUE(reason() == "late" && "too " + reason() == "too " + plain);
-  EXPECT_EQ(std::string_view(reason().empty() ? "none" : reason()), "late");
-  const Phrase::Cited& cited = reason();
-  EXPECT_EQ(reason().text + cited.sections, "late5.1");
-  auto [text, sections] = reason();
-  const auto& [sameText, sameSections] = reason();
-  EXPECT_EQ(text.append(sections) + sameText + sameSections, "late5.1late5.1");
-  auto changed = reason();
-  changed = cited;
-  changed = plain + "r";
-  EXPECT_EQ(changed.substr(3), "er");
-}
 
 TEST(Notation, NamesServers) {
   EXPECT_EQ(Names().of(ServerId{3}), "s3");

@@ -223,7 +223,7 @@ struct ForReason {
 
 }  // namespace
 
-CitedString reasonFor(const What& what, const Circumstances& at, bool many) {
+Phrase::Cited reasonFor(const What& what, const Circumstances& at, bool many) {
   const std::string_view words = wordsFor(what).reason;
   if (words.empty()) return {};
   Texts texts = what.visit(ForReason{at, many});

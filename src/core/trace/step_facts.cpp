@@ -97,7 +97,7 @@ struct StepFacts {
     Fact& fact = told->emplace_back(Fact{
         .time = step.time, .server = its.id, .term = its.currentTerm, .what = std::move(what)});
     if (!reasons) return;
-    CitedString reason = reasonFor(fact.what, at);
+    Phrase::Cited reason = reasonFor(fact.what, at);
     fact.reason = std::move(reason.text);
     fact.rule = std::move(reason.sections);
     if (fact.is<VoteGranted, VoteRefused, PreVoteGranted, PreVoteRefused>()) {

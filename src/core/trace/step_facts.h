@@ -3,7 +3,6 @@
 #pragma once
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "trace/fact.h"
@@ -50,35 +49,8 @@ struct Circumstances {
   bool isCutShort = false;
 };
 
-// Released programs use the result of reasonFor() as either base. Each has a copy of the text.
-struct CitedString : std::string, Phrase::Cited {
-  using std::string::basic_string;
-  CitedString() = default;
-  CitedString(const std::string& plain) : CitedString(Cited{plain}) {}
-  CitedString(Cited cited) : std::string(cited.text), Cited(std::move(cited)) {}
-
-  // For `auto [text, sections]`.
-  template <std::size_t I>
-  std::string& get() & {
-    return I == 0 ? text : sections;
-  }
-  template <std::size_t I>
-  const std::string& get() const& {
-    return I == 0 ? text : sections;
-  }
-  template <std::size_t I>
-  std::string&& get() && {
-    return std::move(get<I>());
-  }
-};
-
 // The reason: "C has already voted for B in term 2 (§5.2)". Empty if the fact needs none. With
 // `many`, it is said of several servers: "they have already voted for B in term 2 (§5.2)".
-CitedString reasonFor(const What& what, const Circumstances& at, bool many = false);
+Phrase::Cited reasonFor(const What& what, const Circumstances& at, bool many = false);
 
 }  // namespace raft::trace
-
-template <>
-struct std::tuple_size<raft::trace::CitedString> : std::integral_constant<std::size_t, 2> {};
-template <std::size_t I>
-struct std::tuple_element<I, raft::trace::CitedString> : std::type_identity<std::string> {};

@@ -79,7 +79,16 @@ TEST(ReadHistory, ValuesAreOfAnyKindOfEdn) {
   EXPECT_EQ(written("(1 [2, \"x\"] #_ignored nil)"), "[1 [2 \"x\"] nil]");
   EXPECT_EQ(written("#{3 1 #_#_a b 2}"), "#{1 2 3}");
   EXPECT_EQ(written("{:b 2 ; comment\n :a 1}"), "{:a 1 :b 2}");
-  EXPECT_EQ(written("#inst \"2026-01-01\""), "#inst \"2026-01-01T00:00:00Z\"");
+  for (const auto& [given, inUtc] : std::initializer_list<std::pair<std::string, std::string>>{
+           {"2026-01-01", "2026-01-01T00:00:00Z"},
+           {"2026-03-20 10+01:00", "2026-03-20T09:00:00Z"},
+           {"0001-01-01t00:00:00z", "0001-01-01T00:00:00Z"},
+           {"9999-12-31T23:59:59.1234567899Z", "9999-12-31T23:59:59.123456789Z"},
+           {"2016-12-31T18:29:60.50-05:30", "2017-01-01T00:00:00.5Z"},
+           {"2026-1", "2026-1"},
+           {"2026-02-30", "2026-02-30"}}) {
+    EXPECT_EQ(written("#inst \"" + given + "\""), "#inst \"" + inUtc + "\"");
+  }
   EXPECT_EQ(written("#:n{:a 1 :m/b 2}"), "{:m/b 2 :n/a 1}");
   EXPECT_EQ(written("##NaN"), "NaN");
 }
@@ -193,13 +202,17 @@ TEST(HistoryMistakes, OfFilesThatAreNoText) {
            {"\x28\xb5\x2f\xfd", "zstd -dc FILE"},
            {"\xfd\x37zXZ", "xz -dc FILE"},
            {"BZh9", "bzip2 -dc FILE"},
-           {"PK\x03\x04", "unzip -p FILE"},
-           {"\xff\xfe{", "iconv -f UTF-16 -t UTF-8 FILE"},
-           {"\xfe\xff", "iconv -f UTF-16 -t UTF-8 FILE"}}) {
+           {"PK\x03\x04", "unzip -p FILE"}}) {
     const std::string told = mistakeIn(beginning);
     EXPECT_TRUE(told.starts_with("1:1: ")) << told;
     EXPECT_TRUE(told.ends_with("; try: " + command + " | raftlab check -")) << told;
   }
+}
+
+TEST(HistoryMistakes, OfFilesInUtf16) {
+  const std::string advice = " is not text in UTF-8: save the file as UTF-8";
+  EXPECT_EQ(mistakeIn(std::string("\xff\xfe{\0", 4)), "1:1: the byte 0xff" + advice);
+  EXPECT_EQ(mistakeIn(std::string("\0[\0{", 4)), "1:1: the byte 0x00" + advice);
 }
 
 TEST(HistoryValues, AreReadFromEdnAndJson) {

@@ -17,11 +17,6 @@ constexpr struct {
     {"\xfd\x37zXZ", "packed by xz", "xz -dc"},
     {"BZh", "packed by bzip2", "bzip2 -dc"},
     {"PK\x03\x04", "packed by zip", "unzip -p"},
-    {{"\xff\xfe\0\0", 4}, "in UTF-32", "iconv -f UTF-32 -t UTF-8"},
-    {{"\0\0\xfe\xff", 4}, "in UTF-32", "iconv -f UTF-32 -t UTF-8"},
-    {{"{\0", 2}, "in UTF-16", "iconv -f UTF-16LE -t UTF-8"},
-    {"\xff\xfe", "in UTF-16", "iconv -f UTF-16 -t UTF-8"},
-    {"\xfe\xff", "in UTF-16", "iconv -f UTF-16 -t UTF-8"},
 };
 
 // Whether it is a record of a client's operation.
@@ -79,6 +74,10 @@ void Records::begin() {
                "{} stands here, as in a file that is {}: expected text; try: {} FILE | raftlab "
                "check -",
                byteText(bytes_.peek()), name, command);
+  }
+  // In UTF-16 and UTF-32, the first character of a history has a zero.
+  if (const std::string_view first = bytes_.ahead(4); first.contains('\0')) {
+    unreadable(bytes_.at(), "{}", firstForeignByte(first)->sentence);
   }
   skipByteOrderMark(bytes_);
   const std::uint64_t begin = bytes_.taken();

@@ -151,14 +151,8 @@ fs::path programFolder() {
 }
 
 std::string lineOf(const std::string& text, std::uint32_t number) {
-  std::string_view rest = text;
-  if (rest.starts_with("\xef\xbb\xbf")) rest.remove_prefix(3);  // columns count from after it
-  for (; number > 1; --number) {
-    const std::size_t end = rest.find_first_of("\r\n");
-    if (end == rest.npos) return {};
-    rest.remove_prefix(end + (rest.substr(end, 2) == "\r\n" ? 2 : 1));
-  }
-  return std::string(number == 0 ? "" : rest.substr(0, rest.find_first_of("\r\n")));
+  const std::vector<std::string_view> lines = text::linesOfFile(text);
+  return std::string(1 <= number && number <= lines.size() ? lines[number - 1] : "");
 }
 
 std::string mistakeText(const std::string& path, const scenario::Mistake& mistake,

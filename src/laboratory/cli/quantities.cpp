@@ -1,23 +1,10 @@
 #include "cli/quantities.h"
 
-#include <CLI/CLI.hpp>
+#include <utility>
 
 #include "text/quantity.h"
 
 namespace raft::cli {
-namespace {
-
-// Released command lines may have a size that only CLI11 reads, such as 0x10MB. Otherwise 0.
-std::uint64_t sizeByLibrary(std::string given) {
-  try {
-    CLI::AsSizeValue(/*kb_is_1000=*/true)(given);
-  } catch (const CLI::ValidationError&) {
-    return 0;
-  }
-  return scenario::parseCount(given).value_or(0);
-}
-
-}  // namespace
 
 scenario::Parsed<Duration> parseTime(const std::string& given) {
   // Scenarios disregard the fraction of a minute when they compare with a year.
@@ -47,8 +34,7 @@ scenario::Parsed<scenario::DurationRange> parseTimeRange(const std::string& give
 
 scenario::Parsed<std::uint64_t> parseMemory(const std::string& given) {
   const text::ParsedAmount size = text::parseBytes(given);
-  const std::uint64_t bytes = size ? size->nearest() : sizeByLibrary(given);
-  if (bytes != 0) return {bytes};
+  if (size && size->nearest() != 0) return {size->nearest()};
   return scenario::Wrong("'{}' is not an amount of memory: expected, for example, 500MB or 2GB",
                          given);
 }

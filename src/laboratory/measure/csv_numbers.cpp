@@ -4,7 +4,6 @@
 #include <charconv>
 #include <cmath>
 #include <format>
-#include <iterator>
 
 #include "check/text.h"
 
@@ -34,7 +33,7 @@ bool mayHaveThousands(std::string_view cell) {
 bool isMissing(std::string_view cell) {
   constexpr std::string_view words[] = {"",    "NA",  "<NA>", "N/A",  "n/a",  "#N/A", "NaN",
                                         "nan", "\\N", "NULL", "null", "None", "-"};
-  return std::ranges::find(words, cell) != std::end(words);
+  return std::ranges::contains(words, cell);
 }
 
 std::optional<std::uint64_t> parseSeed(std::string_view cell) {

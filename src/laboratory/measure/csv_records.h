@@ -8,10 +8,6 @@
 
 namespace raft::measure {
 
-// The text of a file in UTF-8, without a byte order mark. Reads UTF-8, UTF-16 and UTF-32, and takes
-// other bytes for Windows-1252. Nothing if the bytes are no text in these encodings.
-std::optional<std::string> csvText(std::string_view bytes);
-
 // Goes through a text record by record. Lines end in LF, CR LF or CR.
 struct CsvRecords {
   std::string_view text;  // what is left

@@ -23,11 +23,7 @@ constexpr std::string_view units[] = {"ms", "messages", "bytes", "elections", "t
 constexpr Result results[] = {Result::Ended, Result::NeverEnded, Result::NeverBegan};
 
 // In lower case, without the blanks around it.
-std::string wordIn(std::string_view field) {
-  std::string out(check::trimmed(field));
-  for (char& c : out) c = 'A' <= c && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return out;
-}
+std::string wordIn(std::string_view field) { return text::lowered(text::trimmed(field)); }
 
 // The number of fields up to the last one that is not empty.
 std::size_t widthOf(const Record& record) {
@@ -46,8 +42,7 @@ struct Header {
 };
 
 Header headerOf(Record record) {
-  constexpr std::string_view mark = "\ufeff";  // `cat` leaves byte order marks between files
-  if (record[0].starts_with(mark)) record[0].erase(0, mark.size());
+  record[0] = std::string(text::withoutByteOrderMark(record[0]));  // `cat` leaves it between files
   Header out{.width = widthOf(record)};
   for (std::string& field : record) {
     out.padded = out.padded || check::trimmed(field) != field;
@@ -69,7 +64,7 @@ Record fieldsIn(std::string_view line, char separator) {
 // A mistake if one of the lines above the header is a sample, as after `sort`.
 std::optional<Mistake> sampleAmong(const std::vector<std::string_view>& above, char separator) {
   const auto isResult = [](const std::string& field) {
-    return std::ranges::find(results, wordIn(field), wordOf) != std::end(results);
+    return std::ranges::contains(results, wordIn(field), wordOf);
   };
   for (std::uint32_t i = 0; i < above.size(); ++i) {
     if (std::ranges::none_of(fieldsIn(above[i], separator), isResult)) continue;
@@ -229,11 +224,10 @@ std::optional<Mistake> readCsvTables(std::string_view bytes, std::vector<CsvTabl
   if (bytes.starts_with("PK\3\4") || bytes.starts_with("\xd0\xcf\x11\xe0")) {
     return Mistake{{1, 1}, "is a workbook or an archive: expected text; save the sheet as CSV"};
   }
-  const std::optional<std::string> content = csvText(bytes);
-  if (!content) {
-    return Mistake{{1, 1}, "is cut off, or in an unknown encoding: save it as CSV in UTF-8"};
+  if (const std::optional<text::ForeignByte> byte = text::firstForeignByte(bytes)) {
+    return Mistake{{byte->line, byte->column}, byte->sentence};
   }
-  CsvRecords records{.text = *content};
+  CsvRecords records{.text = text::withoutByteOrderMark(bytes)};
   if (std::optional<Mistake> wrong = findHeader(records)) return wrong;
   TableReader reader(records.separator, tables);
   while (!records.text.empty()) {

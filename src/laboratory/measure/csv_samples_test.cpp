@@ -35,15 +35,16 @@ std::string encoded(std::size_t size, bool lowFirst) {
   return out;
 }
 
-TEST(CsvForms, AnyUsualEncodingIsRead) {
+TEST(CsvForms, OnlyUtf8IsRead) {
+  const auto advice = [](const std::string& line, const std::string& byte) {
+    return line + ": the byte " + byte + " is not text in UTF-8: save the file as UTF-8";
+  };
   EXPECT_EQ(reread("\ufeff" + clean), clean);
-  EXPECT_EQ(reread("\xff\xfe" + encoded(2, true)), clean);
-  EXPECT_EQ(reread("\xfe\xff" + encoded(2, false)), clean);
-  for (const std::size_t size : {1U, 2U, 4U}) {
-    EXPECT_EQ(reread(encoded(size, true)), clean) << size;
-    EXPECT_EQ(reread(encoded(size, false)), clean) << size;
-  }
-  EXPECT_THAT(reread(encoded(2, true) + "x"), StartsWith("1: is cut off, or in an unknown"));
+  EXPECT_EQ(reread("\xff\xfe" + encoded(2, true)), advice("1", "0xff"));
+  EXPECT_EQ(reread("\xfe\xff" + encoded(2, false)), advice("1", "0xfe"));
+  EXPECT_EQ(reread(encoded(2, true)), advice("1", "0x00"));
+  EXPECT_EQ(reread(encoded(4, false)), advice("1", "0x00"));
+  EXPECT_EQ(reread(header + "caf\xe9,1,0,ended,1,ms\n"), advice("2", "0xe9"));
   EXPECT_THAT(reread("PK\3\4..."), StartsWith("1: is a workbook"));
 }
 

@@ -10,13 +10,6 @@
 namespace raft::scenario {
 namespace {
 
-// Empty for all other characters.
-std::string_view nameOfSpace(std::uint32_t code) {
-  if (code == 0xa0 || code == 0x2007 || code == 0x202f) return "a no-break space";
-  const bool isSpace = (0x2000 <= code && code <= 0x200a) || code == 0x205f || code == 0x3000;
-  return isSpace ? "a typographic space" : "";
-}
-
 struct OddSpace {
   std::string_view before;  // in its line
   std::uint32_t code;
@@ -25,7 +18,7 @@ struct OddSpace {
     std::string digits;
     for (const unsigned shift : {12u, 8u, 4u, 0u}) digits += "0123456789ABCDEF"[code >> shift & 15];
     return filled("column {} has {} (U+{}): expected a plain blank, or nothing",
-                  text::columns(before) + 1, nameOfSpace(code), digits);
+                  text::columns(before) + 1, text::nameOfOddBlank(code), digits);
   }
 };
 
@@ -35,7 +28,7 @@ std::optional<OddSpace> oddSpaceIn(std::string_view line) {
     const std::string_view before = line.substr(0, line.size() - rest.size());
     const std::uint32_t code = text::takeCharacter(rest).code;
     if (code == '#' && (before.empty() || before.ends_with(' '))) break;
-    if (!nameOfSpace(code).empty()) return OddSpace{before, code};
+    if (!text::nameOfOddBlank(code).empty()) return OddSpace{before, code};
   }
   return std::nullopt;
 }

@@ -98,14 +98,6 @@ std::string withoutIdleTabs(std::string text) {
   return text;
 }
 
-// The text as yaml-cpp gets it.
-std::string inputOf(std::string_view text) {
-  // UTF-16 and UTF-32, which yaml-cpp converts itself.
-  const std::string_view start = text.substr(0, 2);
-  if (start == "\xff\xfe" || start == "\xfe\xff" || start.contains('\0')) return std::string(text);
-  return withoutIdleTabs(masked(text.substr(text.starts_with("\xef\xbb\xbf") ? 3 : 0)));
-}
-
 Position positionOf(const YAML::Mark& mark) {
   if (mark.is_null()) return {};
   return {static_cast<std::uint32_t>(mark.line + 1), static_cast<std::uint32_t>(mark.column + 1)};
@@ -150,9 +142,15 @@ struct Handler : YAML::EventHandler {
 }  // namespace
 
 ParsedYaml parseYaml(const std::string& text) {
+  // In UTF-16 and UTF-32, the first character of a scenario has a zero. YamlTree refuses the other
+  // bytes that are not UTF-8, except in remarks.
+  if (text.substr(0, 4).contains('\0')) {
+    const auto [line, column, sentence] = *text::firstForeignByte(text);
+    return {.mistakes = {{{line, column}, sentence}}};
+  }
   YamlTree tree;
   try {
-    const std::string input = inputOf(text);
+    const std::string input = withoutIdleTabs(masked(text::withoutByteOrderMark(text)));
     Handler handler(tree, input);
     std::istringstream in(input);
     YAML::Parser parser(in);

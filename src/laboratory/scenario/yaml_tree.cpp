@@ -16,15 +16,7 @@ using Reached = YamlTree::Reached;
 
 class Lines {
  public:
-  explicit Lines(std::string_view text) {
-    if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);  // a byte order mark
-    while (!text.empty()) {
-      const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
-      lines_.push_back(text.substr(0, end));
-      text.remove_prefix(end);
-      text.remove_prefix(text.starts_with("\r\n") ? 2 : std::min<std::size_t>(1, text.size()));
-    }
-  }
+  explicit Lines(std::string_view file) : lines_(text::linesOfFile(file)) {}
 
   const std::vector<std::string_view>& all() const { return lines_; }
   std::uint32_t count() const { return static_cast<std::uint32_t>(lines_.size()); }

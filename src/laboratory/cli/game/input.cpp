@@ -49,7 +49,7 @@ std::optional<std::string> nextLine(const Options& options) {
   if (isatty(STDIN_FILENO) != 0 && isatty(STDOUT_FILENO) != 0) return input::typedLine();
   std::optional<std::string> line = input::readLine();
   if (!line) return line;
-  if (line->starts_with("\xef\xbb\xbf")) line->erase(0, 3);  // a byte order mark
+  line = std::string(text::withoutByteOrderMark(*line));
   print("> " + options.shown(*line) + "\n");
   return line;
 }

@@ -199,8 +199,7 @@ void noteLongest(const Topic& topic, std::span<const std::string> words, Topics&
 }  // namespace
 
 std::string lowered(std::string_view word) {
-  std::string out(word);
-  for (char& c : out) c = 'A' <= c && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  std::string out = text::lowered(word);
   if (const std::size_t at = out.find("’"); at != std::string::npos) {
     out.replace(at, std::string_view("’").size(), "'");
   }

@@ -1,29 +1,28 @@
 #include "serve/admin/timestamp.h"
 
+#include <algorithm>
 #include <chrono>
-#include <ctime>
+#include <format>
+#include <sstream>
 
 namespace raft::serve {
 
-std::optional<Duration> parseTimestamp(const std::string& text) {
-  std::tm parts = {};
-  const char* rest = text.c_str();
-  const auto take = [&](const char* format) {
-    const char* end = ::strptime(rest, format, &parts);
-    if (end != nullptr) rest = end;
-    return end != nullptr;
-  };
-  if (!take("%Y-%m-%dT%H:%M") && !take("%Y-%m-%d %H:%M")) return std::nullopt;
-  Duration fraction = {};
-  if (take(":%S") && (take(".") || take(","))) {
-    for (Duration unit = std::chrono::seconds(1); '0' <= *rest && *rest <= '9'; ++rest)
-      fraction += (*rest - '0') * (unit /= 10);
+std::optional<Duration> parseTimestamp(std::string text) {
+  constexpr std::size_t dateSize = std::string_view("2030-01-31").size();
+  // The library would take any further digit for a zone.
+  if (text.find_first_of("+-ZU", dateSize) == std::string::npos) return std::nullopt;
+  if (text[dateSize] == ' ') text[dateSize] = 'T';
+  std::ranges::replace(text, ',', '.');
+  for (const char* clock : {"%T", "%R"}) {
+    for (const char* zone : {"Z", "UTC", "%Ez", "%z"}) {
+      std::istringstream in(text);
+      // 64 bits end in the year 2262.
+      std::chrono::sys_time<std::chrono::duration<__int128_t, std::nano>> time;
+      in >> std::chrono::parse(std::format("%FT{} {}", clock, zone), time);
+      if (in && in.peek() == EOF) return std::chrono::floor<Duration>(time.time_since_epoch());
+    }
   }
-  if ((!take(" UTC") && !take("%z")) || *rest != '\0') return std::nullopt;
-  const std::tm given = parts;
-  const std::time_t seconds = ::timegm(&parts);  // turns February 30 into a day of March
-  if (parts.tm_mday != given.tm_mday) return std::nullopt;
-  return std::chrono::seconds(seconds - given.tm_gmtoff) + fraction;
+  return std::nullopt;
 }
 
 }  // namespace raft::serve

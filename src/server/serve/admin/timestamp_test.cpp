@@ -15,7 +15,8 @@ TEST(Timestamp, HasAnyZoneAndMayLackSeconds) {
 
 TEST(Timestamp, NeedsARealDayAndAZone) {
   for (const char* text : {"", "14:05Z", "2030-01-31", "2030-01-31T14:05:00", "2030-02-30T14:05Z",
-                           "2030-01-31T24:05Z", "2030-01-31T14:05Zx", "2030-01-31 14:05 CET"})
+                           "2030-01-31T24:05Z", "2030-01-31T14:05Zx", "2030-01-31 14:05 CET",
+                           "2030-01-31T14:05:00 1", "2030-01-31T14:05:99Z"})
     EXPECT_EQ(parseTimestamp(text), std::nullopt) << text;
 }
 

@@ -2,13 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
+#include <format>
 #include <span>
 #include <sstream>
 #include <string_view>
 #include <utility>
 
-#include "node/words.h"
 #include "runtime/address.h"
 #include "text/quantity.h"
 #include "text/text.h"
@@ -39,25 +38,20 @@ constexpr Quantity countQuantity = {"N", text::parseWholeNumber, countUnits};
 constexpr Quantity sizeQuantity = {"SIZE", text::parseBytes, sizeUnits};
 constexpr Quantity timeQuantity = {"TIME", text::parseMicroseconds, timeUnits};
 
-bool equalsIgnoringCase(std::string_view one, std::string_view other) {
-  const auto lower = [](unsigned char c) { return std::tolower(c); };
-  return std::ranges::equal(one, other, {}, lower, lower);
-}
-
 std::string formatQuantity(const Quantity& quantity, std::uint64_t value) {
   if (value == 0) return "0";
   const auto unit = std::ranges::find_if(
       quantity.units, [&](const Unit& each) { return value % each.factor == 0; });
-  return node::words(value / unit->factor, unit->name);
+  return std::format("{}{}", value / unit->factor, unit->name);
 }
 
 Result<std::uint64_t> parseQuantity(const Quantity& quantity, Bounds<std::uint64_t> bounds,
                                     const std::string& given) {
   using enum text::BadAmount::Kind;
   const auto outOfBounds = [&](bool isSmall) {
-    return notDone(node::words(text::quoted(given), isSmall ? " is too small" : " is too large",
-                               ": expected ", formatQuantity(quantity, bounds.min), " to ",
-                               formatQuantity(quantity, bounds.max)));
+    return notDone(std::format(
+        "{}{}: expected {} to {}", text::quoted(given), isSmall ? " is too small" : " is too large",
+        formatQuantity(quantity, bounds.min), formatQuantity(quantity, bounds.max)));
   };
   const text::ParsedAmount amount = quantity.parse(given);
   if (!amount && amount.error().kind == Spelling) return notDone(amount.error().sentence);
@@ -104,7 +98,9 @@ Flag addressFlag(std::string name, std::string& out, const std::string& help,
 
 Flag switchFlag(std::string name, bool& out, std::string help) {
   const auto set = [&out](const std::string& given) -> Result<> {
-    const auto isGiven = [&](std::string_view word) { return equalsIgnoringCase(word, given); };
+    const auto isGiven = [&](std::string_view word) {
+      return text::lowered(word) == text::lowered(given);
+    };
     out = std::ranges::any_of(std::array{"true", "yes", "on", "1"}, isGiven);
     if (out || std::ranges::any_of(std::array{"false", "no", "off", "0"}, isGiven)) return {};
     return notDone("unknown value " + text::quoted(given) +

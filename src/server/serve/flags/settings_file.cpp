@@ -4,13 +4,14 @@
 #include <cctype>
 #include <cerrno>
 #include <cstdio>
+#include <format>
 #include <memory>
+#include <ranges>
 #include <system_error>
 #include <utility>
 
 #include <unistd.h>
 
-#include "node/words.h"
 #include "serve/flags/subcommand.h"
 #include "serve/limits.h"
 #include "text/text.h"
@@ -21,32 +22,30 @@ namespace {
 constexpr std::string_view variablePrefix = "RAFTLAB_";
 
 std::vector<std::string> namesOfFlags(const std::vector<Flag>& flags) {
-  std::vector<std::string> names(flags.size());
-  std::ranges::transform(flags, names.begin(), &Flag::name);
-  return names;
+  return flags | std::views::transform(&Flag::name) | std::ranges::to<std::vector<std::string>>();
 }
 
 std::string variableOf(std::string name) {
   for (char& c : name) c = c == '-' ? '_' : static_cast<char>(std::toupper(c));
-  return node::words(variablePrefix, name);
+  return std::format("{}{}", variablePrefix, name);
 }
 
 // "MAX_CLIENTS" is "max-clients".
 std::string flagNameOf(std::string_view spelling) {
-  std::string name(spelling);
-  for (char& c : name) {
-    c = c == '_' ? '-' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  }
+  std::string name = text::lowered(spelling);
+  std::ranges::replace(name, '_', '-');
   return name;
 }
 
 // Text that was copied from a web page has no-break spaces. Those in quotes stay.
-std::string withPlainBlanks(std::string line) {
-  constexpr std::string_view noBreak = "\xc2\xa0";
-  for (std::size_t at = 0; (at = line.find(noBreak)) < line.find_first_of("\"'");) {
-    line.replace(at, noBreak.size(), " ");
+std::string withPlainBlanks(std::string_view line) {
+  const std::string_view noBreak = text::nameOfOddBlank(U'\u00a0');
+  std::string out;
+  while (!line.empty() && !line.starts_with('"') && !line.starts_with('\'')) {
+    const auto [bytes, code] = text::takeCharacter(line);
+    out += text::nameOfOddBlank(code) == noBreak ? " " : bytes;
   }
-  return line;
+  return out.append(line);
 }
 
 // Parses what follows the equals sign. A comment begins with a # after a blank.
@@ -71,12 +70,13 @@ Result<> addSettingsLine(std::string_view line, const std::string& origin,
   }
   const std::string_view spelling = text::trimmed(line.substr(0, equals));
   const std::string key = flagNameOf(spelling);
-  if (std::ranges::count(keys, key) == 0) {
+  if (!std::ranges::contains(keys, key)) {
     return notDone("unknown key " + text::quoted(spelling) +
                    text::suggestion(key, keys, "one of: " + text::orList(keys)));
   }
   const Result<std::string> value = valueInLine(line.substr(equals + 1));
   if (!value) return notDone(key + ": " + value.error().message);
+  if (const auto byte = text::firstForeignByte(*value)) return notDone(key + ": " + byte->sentence);
   if (values.try_emplace(key, FlagValue{*value, origin + ": " + key}).second) return {};
   return notDone(key + " is given more than once");
 }
@@ -91,8 +91,8 @@ Result<std::string> readShortFile(const std::string& path) {
     return notDone("cannot read '" + path + "': " + cause);
   }
   if (bytes.size() <= maxSettingsFileBytes) return bytes;
-  return notDone(node::words("'", path, "' is too long: expected at most ",
-                             maxSettingsFileBytes >> 10, " KiB"));
+  return notDone(
+      std::format("'{}' is too long: expected at most {} KiB", path, maxSettingsFileBytes >> 10));
 }
 
 }  // namespace
@@ -106,7 +106,7 @@ void addEnvironment(const std::vector<Flag>& flags, FlagValues& values) {
     const std::string name = flagNameOf(variable.substr(variablePrefix.size()));
     const std::optional<std::string> near =
         name == "password" ? "password-file" : text::nearest(name, names);
-    if (std::ranges::count(names, name) != 0 && variable == variableOf(name)) {
+    if (std::ranges::contains(names, name) && variable == variableOf(name)) {
       values.try_emplace(name,
                          FlagValue{std::string(assignment.substr(variable.size() + 1)), variable});
     } else if (near) {  // other programs of Raftlab have variables, too
@@ -125,7 +125,7 @@ Result<> addSettingsFile(const FlagValue& path, const std::vector<Flag>& flags,
   for (std::size_t i = 0; i < lines->size(); ++i) {
     const std::string line(text::trimmed(withPlainBlanks((*lines)[i])));
     if (line.empty() || line.starts_with('#')) continue;
-    const std::string origin = node::words(path.text, ":", i + 1);
+    const std::string origin = std::format("{}:{}", path.text, i + 1);
     const Result<> added = addSettingsLine(line, origin, keys, inFile);
     if (!added) return notDone(origin + ": " + added.error().message);
   }
@@ -148,19 +148,11 @@ Result<> setFlags(const std::vector<Flag>& flags, const FlagValues& values) {
 Result<std::vector<std::string>> readTextLines(const std::string& path) {
   const Result<std::string> bytes = readShortFile(path);
   if (!bytes) return std::unexpected(bytes.error());
-  if (bytes->contains('\0')) {
-    return notDone("'" + path + "' is in UTF-16, or is not text: save it as UTF-8");
+  // Zeros come from UTF-16. A comment or a password may have any other byte.
+  if (const auto byte = text::firstForeignByte(*bytes); byte && bytes->contains('\0')) {
+    return notDone(std::format("'{}', line {}: {}", path, byte->line, byte->sentence));
   }
-  constexpr std::string_view byteOrderMark = "\xef\xbb\xbf";
-  std::string_view rest = *bytes;
-  while (rest.starts_with(byteOrderMark)) rest.remove_prefix(byteOrderMark.size());
-  std::vector<std::string> lines;
-  while (!rest.empty()) {
-    rest.remove_prefix(lines.emplace_back(rest.substr(0, rest.find_first_of("\r\n"))).size());
-    if (rest.starts_with('\r')) rest.remove_prefix(1);
-    if (rest.starts_with('\n')) rest.remove_prefix(1);
-  }
-  return lines;
+  return std::ranges::to<std::vector<std::string>>(text::linesOfFile(*bytes));
 }
 
 Result<std::vector<std::string>> readPasswords(const std::string& path) {
@@ -177,7 +169,6 @@ Result<std::vector<std::string>> readPasswords(const std::string& path) {
     if (text::trimmed(password) != password) {
       return wrong("has whitespace before or after the password: remove it");
     }
-    if (!text::isUtf8(password)) return wrong("is not in UTF-8: save it as UTF-8");
   }
   return lines;
 }
