@@ -14,7 +14,7 @@ RUN apt-get -q update && apt-get -q -y install --no-install-recommends ca-certif
 FROM with-conda AS server-build
 WORKDIR /raftlab
 # The packages come first, so that a change to a source does not install them again.
-COPY tools/build_time.sh tools/conda.sh tools/needs.sh tools/setup.sh tools/
+COPY tools/conda.sh tools/needs.sh tools/setup.sh tools/
 RUN bash -c 'root=$PWD && source tools/setup.sh && need server'
 COPY . .
 RUN ./raftlab serve --help >/dev/null && tools/stage.sh build/release/raftlab-server /stage/server

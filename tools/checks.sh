@@ -98,10 +98,7 @@ build_tests() {
   local preset=$2 targets=()
   lock "$preset" && configure_tests "$@" || return
   mapfile -t targets < <(targets_of "$preset")
-  if [[ ${#targets[@]} != 0 ]]; then
-    say "building the tests in build/$preset"
-    build "$preset" "${targets[@]}" || return
-  fi
+  if [[ ${#targets[@]} != 0 ]]; then build "$preset" "${targets[@]}" || return; fi
   unlock
 }
 
@@ -114,7 +111,7 @@ with_quick_python() {
     "$@"
 }
 
-# run_tests <tier> <preset>: leaves its report in tests.xml of the build folder.
+# run_tests <tier> <preset>: leaves ctest's report in tests.xml of the build folder.
 run_tests() {
   local folder=$root/build/$2 effort=100 seconds=$timeout slots
   # A test that computes takes three slots, and one that mostly waits takes one. Under sanitizers,
@@ -127,13 +124,11 @@ run_tests() {
   if [[ $((3 * effort)) -gt $seconds ]]; then seconds=$((3 * effort)); fi
   rm -f "$folder/tests.xml"
   echo "$effort" >"$folder/effort"  # for the command that repeats a failure
-  say "running the tests in build/$2"
-  # Only what did not pass is shown: ctest's own lines for the rest would bury it.
-  RAFTLAB_EFFORT=$effort with_quick_python ctest --test-dir "$folder" --parallel "$slots" \
-    "${chosen[@]}" --no-tests=error --timeout "$seconds" --output-on-failure \
-    --output-junit "$folder/tests.xml" --test-output-size-passed 100000 \
-    --test-output-size-failed 1000000 </dev/null 2>&1 |
-    "$PYTHON" tools/test_report.py --progress
+  say "running the tests; build/$2/tests.log shows each as it ends"
+  RAFTLAB_EFFORT=$effort with_quick_python counting "$folder/tests.log" \
+    ctest --test-dir "$folder" --parallel "$slots" "${chosen[@]}" --no-tests=error \
+    --timeout "$seconds" --output-on-failure --output-junit "$folder/tests.xml" \
+    --test-output-size-passed 100000 --test-output-size-failed 1000000
 }
 
 # timed <command>...: says how long it took, if that is worth a line.
@@ -157,7 +152,7 @@ test_in() {
     timed run_tests "$tier" "$preset" || code=$?
     reports+=("$root/build/$preset/tests.xml")
   done
-  "$PYTHON" tools/test_report.py --left-out "$left_out" --summary "$code" "${reports[@]}"
+  "$PYTHON" tools/test_report.py --left-out "$left_out" "$code" "${reports[@]}"
 }
 
 # The last commit on which `check` passed. Else the last that was pushed, or this checkout's first.
@@ -193,15 +188,14 @@ test_challenge() {
   need base challenge || could_not_begin "the tests need what is listed above"
   choose_quick_compiler
   choose challenge ""
-  TESTS_WORK=55 test_in challenge small
+  test_in challenge small
 }
 
 # test [--standard | --all | --thorough] [FILTER]
 test_all() {
   local tier='' presets=(release)
   if [[ ${CI:-} == true ]]; then tier=all; fi
-  if [[ ${1:-} =~ ^--(quick|standard|all|thorough)$ ]]; then tier=${1#--} && shift; fi
-  tier=${tier/quick/standard}
+  if [[ ${1:-} =~ ^--(standard|all|thorough)$ ]]; then tier=${1#--} && shift; fi
   if [[ ${1:-} == -* || $# -gt 1 ]]; then
     say "test takes --standard, --all or --thorough, and one regular expression, not '$*'"
     exit 2

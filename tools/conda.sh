@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# usage: conda.sh gcc|cmake|node|helm|control-plane|actionlint|go|redis
-# Installs these programs from conda-forge into build/, once, and prints their folder.
+# usage: conda.sh gcc|gcc-arm64|cmake|node|helm|control-plane|actionlint|go|redis
+# Installs these programs from conda-forge into build/, once, and prints their folder. gcc-arm64 is
+# only the libraries of GCC for ARM64.
 # Exits with 77 if there is no conda.
 set -euo pipefail
 root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd)
@@ -23,11 +24,23 @@ END
   chmod +x "$folder/g++"
 }
 
+wrap_clang() {
+  cat >"$folder/clang++-22" <<'END'
+#!/bin/sh
+# With the C++ library of the g++ beside it, except for another target, such as WebAssembly.
+gcc=$(dirname "$("${0%/*}/g++" -print-libgcc-file-name)")
+case " $* " in *" --target="*) exec clang-22 --driver-mode=g++ "$@" ;; esac
+exec clang-22 --driver-mode=g++ --start-no-unused-arguments --gcc-install-dir="$gcc" \
+  -Xlinker -rpath="$gcc" --end-no-unused-arguments "$@"
+END
+  chmod +x "$folder/clang++-22"
+}
+
 # These go first in a PATH, so their folder lacks what comes with them, such as another openssl.
 set_apart() {
   mkdir "$folder"
   case $1 in
-    gcc) wrap_gcc ;;
+    gcc) wrap_gcc; wrap_clang ;;
     cmake) ln -s ../bin/{cmake,cpack,ctest} "$folder" ;;
     node) ln -s ../bin/{node,npm} "$folder" ;;
   esac
@@ -36,6 +49,7 @@ set_apart() {
 packages=(kubernetes-helm=4)
 case ${1:-} in
   gcc) packages=("gxx_impl_linux-$(uname -m | sed s/x86_//)=16") ;;
+  gcc-arm64) packages=({libgcc,libstdcxx}-devel_linux-aarch64=16) ;;
   cmake) packages=(cmake=4.4) ;;
   node) packages=(nodejs=26) ;;
   helm) ;;
@@ -44,13 +58,15 @@ case ${1:-} in
   go) packages=(go-nocgo=1.26) ;;
   redis) packages=(redis-server=8.8 redis-py=7) ;;
   *)
-    say "expected gcc, cmake, node, helm, control-plane, actionlint, go or redis, not '$*'"
+    say "expected gcc, gcc-arm64, cmake, node, helm, control-plane, actionlint, go or redis," \
+      "not '$*'"
     exit 2
     ;;
 esac
 prefix=$root/build/$1/env
 folder=$prefix/bin
-if [[ $1 =~ ^(gcc|cmake|node)$ ]]; then folder=$prefix/apart; fi
+if [[ $1 =~ ^(gcc|cmake|node)$ ]]; then folder=$prefix/path; fi
+if [[ $1 == gcc-arm64 ]]; then folder=$prefix/lib/gcc/aarch64-conda-linux-gnu; fi
 lock "$1"
 if ! grep -qsxF "${packages[*]}" "$prefix/installed"; then
   conda=$(command -v micromamba || command -v mamba || command -v conda) || exit 77
@@ -58,7 +74,7 @@ if ! grep -qsxF "${packages[*]}" "$prefix/installed"; then
   rm -rf "$prefix"
   quietly "$root/build/$1/install.log" "$conda" create --yes --prefix "$prefix" \
     --override-channels --channel conda-forge "${packages[@]}"
-  if [[ ! -d $folder ]]; then set_apart "$1"; fi
   echo "${packages[*]}" >"$prefix/installed"
 fi
+if [[ ! -d $folder ]]; then set_apart "$1"; fi
 echo "$folder"

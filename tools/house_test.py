@@ -78,8 +78,7 @@ class Checkout(unittest.TestCase):
 
 
 TOOLS = ("bash", "cat", "cp", "df", "dirname", "env", "find", "flock", "grep", "id", "mkdir",
-         "mktemp", "mv", "nproc", "readlink", "rm", "sed", "sh", "sleep", "tail", "tee", "tr",
-         "awk")
+         "mktemp", "mv", "nproc", "readlink", "rm", "sed", "sh", "sleep", "tail", "tee", "tr")
 
 
 class Raftlab(Checkout):
@@ -88,7 +87,7 @@ class Raftlab(Checkout):
         link.symlink_to(self.raftlab)
         first = run(link, "a b", "", "*", stdin="line\n", cwd="/")
         self.assertEqual(first.stdout, "one <a b> <> <*> input line\n", first.stderr)
-        self.assertRegex(first.stderr, r"^link: building; this takes about \d+ s")
+        self.assertRegex(first.stderr, "^link: building in build/release, which takes minutes")
 
         later = run(self.raftlab, "five")
         self.assertEqual((later.returncode, later.stdout, later.stderr), (5, "one <five>\n", ""))
@@ -96,7 +95,7 @@ class Raftlab(Checkout):
         self.write("src/word.h", '#define WORD "two"\n')
         changed = run(self.raftlab, "hunt")
         self.assertEqual(changed.stdout, "two <hunt>\n", changed.stderr)
-        self.assertIn("raftlab: building what has changed\n", changed.stderr)
+        self.assertIn("raftlab: building in", changed.stderr)
         self.assertEqual(run(self.raftlab, "hunt").stderr, "")
 
         self.write("src/word.h", "#define WORD nonsense\n")
@@ -110,7 +109,7 @@ class Raftlab(Checkout):
         self.assertEqual(run(moved / "raftlab", "hunt").stdout, "three <hunt>\n")
 
     def test_help_neither_installs_nor_builds(self):
-        (self.root / "src/laboratory/cli").mkdir()
+        (self.root / "src/laboratory/cli").mkdir(parents=True)
         self.write("src/laboratory/cli/help.txt", "the help\n")
         tools = self.commands("bash", "cat", "dirname", "readlink")
         for words in ((), ("--help",), ("-h",), ("help",)):
@@ -194,7 +193,7 @@ class Raftlab(Checkout):
                  for _ in range(4)]
         told = [call.communicate(timeout=300) for call in calls]
         self.assertEqual([out for out, _ in told], ["one <hunt>\n"] * 4, told)
-        self.assertEqual("".join(err for _, err in told).count("this takes about"), 1, told)
+        self.assertEqual("".join(err for _, err in told).count("building in"), 1, told)
 
     def test_what_another_run_left_behind_does_not_matter(self):
         folder = self.root / "build" / "release"
@@ -234,7 +233,7 @@ class Raftlab(Checkout):
             *TOOLS, "cmake", "ninja", "as", "ld", "id=echo 1000", "apt-get=exit 1",
             f'g++=case "$*" in -E*) set -- "$@" -nostdinc -I{self.place};; esac; '
             f'exec {shutil.which("g++")} "$@"')
-        (self.place / "utility").touch()
+        (self.place / "utility").write_text("#define _GLIBCXX_RELEASE 16\n")
         told = run("env", f"CMAKE_PREFIX_PATH={self.place}/prefix", self.raftlab, "hunt",
                    path=tools)
         self.assertEqual(told.stdout, "one <hunt>\n", told.stderr)
@@ -333,6 +332,7 @@ class Dev(Checkout):
         self.assertRegex(told.stdout, r"\nFAILED: bad\n.*: RAFTLAB_EFFORT=\d+ ./dev test '\^bad\$'"
                                       r"\nleft out: .*\n1 passed, 1 failed\n$")
         self.assertIn("one <five>", told.stdout)
+        self.assertRegex(told.stderr, r"Test +#2: bad .*\*\*\*Failed")  # at once, for ./dev nightly
         told = run(self.root / "dev", "test", "go+d")
         self.assertEqual(told.returncode, 0)
         self.assertRegex(told.stdout, r"^left out: .*\n1 passed, 0 failed\n$")
@@ -353,7 +353,7 @@ class Dev(Checkout):
 
     def test_slow_tests_are_neither_built_nor_run_unless_a_filter_names_them(self):
         self.with_tests(good="", slow="", thorough="")
-        for words in (("--standard",), ("--quick",), ("--standard", "o")):
+        for words in (("--standard",), ("--standard", "o")):
             self.assertRegex(run(self.root / "dev", "test", *words).stdout,
                              r"^left out: .*; \./dev test --all runs .*\n1 passed, 0 failed\n$")
         for name in ("slow", "thorough", "raftlab"):
@@ -380,7 +380,8 @@ class Dev(Checkout):
         self.assertEqual(run(dev, "test", "--thorough").stdout,
                          "left out: nothing\n9 passed, 0 failed\n")
         self.assertIn("\n1 passed, 0 failed", run(dev, "thorough", "threads", "o").stdout)
-        self.assertIn("\n1 passed, 0 failed", run("env", "CI=true", dev, "test", "--quick").stdout)
+        told = run("env", "CI=true", dev, "test", "--standard")
+        self.assertIn("\n1 passed, 0 failed", told.stdout)
 
 
 if __name__ == "__main__":

@@ -80,6 +80,13 @@ def digest(path: str) -> str:
     return hashlib.sha256((ROOT / path).read_bytes()).hexdigest()
 
 
+@functools.cache
+def gcc_folder() -> str:
+    """Where g++ has its C++ library. By itself, clang takes the system's, which may be older."""
+    libgcc = subprocess.check_output(["g++", "-print-libgcc-file-name"], text=True).strip()
+    return os.path.dirname(os.path.realpath(libgcc))
+
+
 def group_of(path: str) -> str:
     """The directory, which for a floor includes its subdirectories. A program stands alone."""
     text = (ROOT / path).read_text("utf-8", errors="replace")
@@ -124,14 +131,15 @@ class Linter:
         self.cache = pathlib.Path(cache, "raftlab", "lint")
 
     def flags(self, path: str) -> Command:
-        return ["-x", "c++-header" if path.endswith(".h") else "c++", "-std=c++23", "-I.",
+        return ["-x", "c++-header" if path.endswith(".h") else "c++", "-std=c++23",
+                f"--gcc-install-dir={gcc_folder()}", "-I.",
                 *(f"-Isrc/{part}" for part in PARTS), "-isystem", self.include,
                 *(f'-DRAFTLAB_{name}="x"' for name in MACROS)]
 
     def scan(self, units: list[Unit]) -> dict[int, list[str]]:
         """The files that each unit reads, by its index. One that misses an include is left out."""
         # The scanner looks for clang's own headers beside the compiler.
-        compiler = os.path.realpath(shutil.which("clang++-22") or "clang++-22")
+        compiler = os.path.realpath(shutil.which("clang-22") or "clang-22")
         with tempfile.TemporaryDirectory() as folder:
             commands = []
             for index, unit in enumerate(units):

@@ -45,8 +45,8 @@ dev   default-jdk-headless javac                   JDK 17
 dev   libgoogle-gson-java /usr/share/java/gson.jar Gson 2.10
 dev   jq                  jq                       jq
 dev   python3-pysyncobj   module:pysyncobj         the Python module pysyncobj 0.3.11
-clang,quick clang-22       clang++-22               clang 22
-clang lld-22               ld.lld-22                lld 22
+arm64,clang,quick clang-22 clang-22                 clang 22
+arm64,clang lld-22         ld.lld-22                lld 22
 clang libclang-rt-22-dev   $SANITIZERS              the sanitizers of clang 22
 clang llvm-22              llvm-symbolizer-22       the symbolizer of LLVM 22
 format clang-format-22    clang-format-22          clang-format 22
@@ -55,7 +55,7 @@ lint  clang-tools-22      clang-scan-deps-22       clang-scan-deps 22
 lint  libclang-rt-22-dev  $FUZZER_HEADER           the libFuzzer headers of clang 22
 lint  python3-flake8      module:flake8            flake8
 lint  python3-mypy        module:mypy              mypy
-lab   clang-22            clang++-22               clang 22
+lab   clang-22            clang-22                 clang 22
 lab   lld-22              wasm-ld-22               lld 22
 lab   libclang-rt-22-dev-wasm32 $WASM_BUILTINS     the runtime of clang 22 for WebAssembly
 lab   libc++-22-dev-wasm32 $WASM_LLVM/libc++.a     libc++ 22 for WebAssembly
@@ -64,7 +64,6 @@ lab   wasi-libc           $WASM/libc.a             wasi-libc
 lab   binaryen            wasm-opt                 Binaryen
 lab   node-yaml           /usr/share/nodejs/yaml   the package yaml 2 of npm
 bare  debootstrap         /usr/sbin/debootstrap    debootstrap
-arm64 g++-aarch64-linux-gnu aarch64-linux-gnu-g++  GCC as a cross compiler for ARM64
 arm64,vm mmdebstrap       mmdebstrap               mmdebstrap
 vm    qemu-system-x86     qemu-system-x86_64       QEMU for x86-64
 vm    e2fsprogs           /sbin/mke2fs             mke2fs

@@ -18,8 +18,6 @@ if [[ ! -x $PYTHON && -x ${CONDA_PREFIX:-/none}/bin/python3 ]]; then PYTHON=pyth
 
 # shellcheck source=tools/needs.sh
 source "$root/tools/needs.sh"
-# shellcheck source=tools/build_time.sh
-source "$root/tools/build_time.sh"
 
 # Without the first, ccache refuses each source that uses a precompiled header. With the others,
 # checkouts in different places share what they compile.
@@ -50,9 +48,10 @@ holds() {
     CPATH=${prefixes//://include:}${CPATH:-} compiler "${@:2}" -E -x c++ - >/dev/null 2>&1
 }
 
+# clang takes the C++ library of the system's GCC, which may be older than clang.
 has_recent_compiler() {
-  holds '__cpp_lib_expected && (__GNUC__ >= 16 || __clang_major__ >= 22)' \
-    -std=c++23 -include version
+  holds '__GNUC__ >= 16 || __clang_major__ >= 22' &&
+    holds '_GLIBCXX_RELEASE >= 16 || _LIBCPP_VERSION >= 220000'
 }
 
 # version_of <program>: nothing if it is missing, or names none.
@@ -68,6 +67,7 @@ is_older() {
 }
 
 # upgrade gcc|cmake|node: takes conda-forge's for the rest of this script. Fails without conda.
+# With that GCC, clang++-22 takes its C++ library.
 upgrade() {
   local folder
   folder=$("$root/tools/conda.sh" "$1") || return
@@ -84,7 +84,7 @@ choose_quick_compiler() {
     grep -qs '^RAFTLAB_TOOLS:INTERNAL=g++,' "$root/build/small/CMakeCache.txt"; then
     return
   fi
-  if ! is_there clang++-22 && installs_unasked clang-22; then
+  if ! is_there clang-22 && installs_unasked clang-22; then
     install_missing quick || say "going on with g++, which takes longer"
   fi
   if CXX=clang++-22 has_recent_compiler; then export CXX=clang++-22; fi
@@ -113,24 +113,43 @@ missing() {
   done <<<"$NEEDS"
 }
 
+# in_place <text>: on a terminal, replaces the last line, and cuts what does not fit there.
+in_place() { if [[ -t 2 ]]; then printf '\r\033[K\033[?7l%s\033[?7h' "$1" >&2; fi; }
+
 # quietly <log> <command>...: keeps the command's output in <log>, of which a terminal shows the
 # last line meanwhile. If the command fails, all of it is shown, and its exit code returned.
 quietly() {
-  local log=$1 code=0 columns
+  local log=$1 code=0 line
   shift
   if [[ -t 2 ]]; then
-    columns=$(stty size <&2 2>/dev/null | cut -d' ' -f2)
-    "$@" </dev/null 2>&1 | tee "$log" | while IFS= read -r line; do
-      printf '\r\033[K%.*s' "$((${columns:-80} - 1))" "$line" >&2
-    done
+    "$@" </dev/null 2>&1 | tee "$log" | while IFS= read -r line; do in_place "$line"; done
     code=${PIPESTATUS[0]}
-    printf '\r\033[K' >&2
+    in_place ""
   else
     "$@" </dev/null >"$log" 2>&1 || code=$?
   fi
   if [[ $code != 0 ]]; then cat "$log" >&2; fi
   return "$code"
 }
+
+# counting <log> <command>...: keeps the output of Ninja or ctest in <log>, and shows the lines with
+# their counter: on a terminal each in place of the last, and elsewhere one in ten seconds. The line
+# of a failed test always stays, so that an interrupted run has named it.
+counting() (
+  set -o pipefail
+  "${@:2}" </dev/null 2>&1 | tee "$1" | {
+    SECONDS=0
+    while IFS= read -r line; do
+      if [[ ! $line =~ ^[[\ ]*[0-9]+/[0-9]+ || $line == *'***Skipped'* ]]; then continue; fi
+      if [[ $line == *'***'* ]] || [[ ! -t 2 && $SECONDS -ge 10 ]]; then
+        in_place "" && say "$line" && SECONDS=0
+      else
+        in_place "$line"
+      fi
+    done
+    in_place ""
+  }
+)
 
 # apt_install <package>...: the lists of packages may be missing or too old; only then fetch them.
 apt_install() {
@@ -175,6 +194,7 @@ install_missing() {
 need() {
   if [[ $1 == base || $1 == server ]]; then need_to_build "$@"; else install_missing "$@"; fi ||
     return
+  if [[ " $* " == *" clang "* ]]; then CXX=clang++-22 check_compiler || return; fi
   if [[ " $* " =~ \ (dev|lint|peers)\  ]]; then check_node; fi
 }
 
@@ -191,21 +211,26 @@ need_to_build() {
 
 has_tools() { is_there cmake && is_there ninja && compiler --version >/dev/null 2>&1; }
 
-# Upgrades CMake and the compiler if they are too old. If it cannot, it says what to install.
-check_versions() {
+# These upgrade a tool that is too old. If they cannot, they say what to install.
+check_versions() { { check_cmake && check_compiler; } || { say "$OTHER_WAYS" && return 1; }; }
+
+check_cmake() {
+  if ! is_older cmake 4 4 || upgrade cmake; then return; fi
+  say "Raftlab needs CMake 4.4 or later, and this is $(version_of cmake). $HOW_TO_UPGRADE"
+  return 1
+}
+
+check_compiler() {
   local version
-  if is_older cmake 4 4 && ! upgrade cmake; then
-    say "Raftlab needs CMake 4.4 or later, and this is $(version_of cmake). $HOW_TO_UPGRADE"
-  elif ! has_recent_compiler && ! { [[ ${CXX:-g++} == g++ ]] && upgrade gcc; }; then
-    version=$(compiler --version 2>/dev/null | sed -n 1p || true)
-    say "Raftlab needs GCC 16 or clang 22, or a later one, and ${CXX:-g++} is:" \
-      "${version:-missing}"
-    say "Please install a newer one, and name it, such as: CXX=g++-16 $0 ..."
-    say "If CXX is not set, micromamba is enough, which then fetches it."
-  else
-    return 0
-  fi
-  say "$OTHER_WAYS"
+  if has_recent_compiler; then return; fi
+  case ${CXX:-g++} in
+    g++ | clang++-22) if upgrade gcc && has_recent_compiler; then return; fi ;;
+  esac
+  version=$(compiler --version 2>/dev/null | sed -n 1p || true)
+  say "Raftlab needs GCC 16, or clang 22 with that GCC's library, and ${CXX:-g++} is:" \
+    "${version:-missing}"
+  say "Please install GCC 16 or later, and name it, such as: CXX=g++-16 $0 ..."
+  say "If CXX is not set, micromamba is enough, which then fetches it."
   return 1
 }
 
@@ -282,21 +307,13 @@ configure() {
 # among them, the file `built` is newer than all that it was built of, and names this checkout: by
 # that ./raftlab knows. The same holds for `built.server`, `built.small` and `built.node_test`.
 build() {
-  local folder=$root/build/$1 log=$root/build/$1/build.log seconds code=0 watcher target
+  local folder=$root/build/$1 log=$root/build/$1/build.log target
+  say "building in build/$1, which takes minutes the first time${MEANWHILE:-}"
   shift
-  plan_of "$folder" "$@" >"$folder/plan"
-  seconds=$(announce "$folder/plan")
-  : >"$log"
   echo "$root" >"$folder/built.new"
-  progress "$folder/plan" "$log" "$seconds" 9>&- &
-  watcher=$!
-  cmake --build "$folder" --parallel "$(compilers)" --target "$@" </dev/null >"$log" 2>&1 || code=$?
-  kill "$watcher"
-  wait "$watcher" 2>/dev/null || true
-  if [[ -t 2 ]]; then printf '\r\033[K' >&2; fi
-  if [[ $code != 0 ]]; then
+  if ! counting "$log" cmake --build "$folder" --parallel "$(compilers)" --target "$@"; then
     tell_failure "$log"
-    return "$code"
+    return 1
   fi
   for target in "$@"; do
     case $target in
@@ -308,15 +325,15 @@ build() {
 }
 
 # build_solution main|tests: compiles that source of solution/ into build/solution, if anything has
-# changed. It needs no more than a compiler of C++17.
+# changed. It needs only the compiler.
 build_solution() {
   local program=$root/build/solution/$1
   if [[ -x $program && -z $(find "$root/solution" -newer "$program") ]]; then return; fi
-  if [[ -z ${CXX:-} ]] && ! is_there g++ && is_there c++; then local CXX=c++; fi
   if [[ ${CXX:-g++} == g++ ]]; then install_missing solution || return; fi
+  check_compiler || { say "$OTHER_WAYS" && return 1; }
   lock solution || return
   say "compiling solution/$1.cpp"
-  compiler -std=c++17 -o "$program.new" "$root/solution/$1.cpp" || return
+  compiler -std=c++23 -o "$program.new" "$root/solution/$1.cpp" || return
   mv "$program.new" "$program"
   unlock
 }

@@ -1,18 +1,13 @@
-"""Tells a run of ctest: first what goes on (--progress), then how it ended (--summary)."""
+"""Sums up runs of ctest from their JUnit files: what was skipped, what failed, and the counts."""
 
 import argparse
 import fnmatch
 import os
 import pathlib
 import re
-import signal
 import sys
 import xml.etree.ElementTree as ElementTree
 
-DONE = re.compile(r"^\s*(\d+/\d+) Test +#\d+: (\S+) \.*(?: +Passed|\*\*\*Skipped) ")
-NOISE = re.compile(r"^(\s*Start +\d+: |Internal ctest changing into|Test project )")
-# From here on ctest repeats itself; the summary says it better.
-END = re.compile(r"^\d+% tests passed")
 # A case that is skipped within a test, as tests/run.py and the two reporters of Node tell it.
 SKIPPED_CASE = [re.compile(each, re.M) for each in (
     r"^SKIPPED: (.+?): (.*)$", r"^ *ok \d+ - (.+?) # (?:SKIP|TODO) ?(.*)$",
@@ -21,30 +16,6 @@ NODE_PASSED_NONE = re.compile(r"^[#\u2139] pass 0$", re.M)
 # CMake's gtest_add_tests() takes a skip for a pass, since the program exits with 0.
 GTEST_PASSED_NONE = re.compile(r"^\[  PASSED  \] 0 tests", re.M)
 ALLOWED_SKIPS = pathlib.Path(__file__).resolve().with_name("allowed_skips.txt")
-
-
-def progress(lines, out, terminal):
-    """Copies ctest's lines. Tests that did not fail are shown in passing, on a terminal."""
-    blanks = ""
-    for line in lines:
-        if END.match(line):
-            break
-        if not line.strip():
-            blanks += line
-            continue
-        done = DONE.match(line)
-        if terminal:
-            out.write("\r\033[K")
-            if done:
-                out.write(f"{done[1]} {done[2]}"[:78])
-        if not done and not NOISE.match(line):
-            out.write(blanks + line)
-        blanks = ""
-        out.flush()
-    if terminal:
-        out.write("\r\033[K")
-    for _ in lines:  # ctest must not die of a closed pipe
-        pass
 
 
 def skip_reason(output):
@@ -65,8 +36,9 @@ def skipped_cases(name, output):
 
 def outcome(case):
     """Whether a test has passed, its skips, and why it has failed (None if it has not)."""
-    name, output, note = case.get("name"), case.findtext("system-out") or "", case.find("skipped")
-    message = "" if note is None else note.get("message", "")
+    name, output = case.get("name"), case.findtext("system-out") or ""
+    note = case.find("*[@message]")  # why it was skipped, or how it failed
+    message = "" if note is None else note.get("message").removeprefix("Failed")
     skips = skipped_cases(name, output)
     if case.get("status") == "run" and GTEST_PASSED_NONE.search(output):
         reason = skip_reason(output) if "[  SKIPPED ]" in output else "its program has no such test"
@@ -100,7 +72,7 @@ def cases_of(path, out):
     try:
         return list(ElementTree.parse(path).getroot().iter("testcase"))
     except (OSError, ElementTree.ParseError) as error:
-        out.write(f"ctest left no report ({error}), see above\n")
+        out.write(f"ctest left no report ({error}), see {path.with_suffix('.log')}\n")
         return [ElementTree.fromstring('<testcase name="ctest" status="fail"/>')]
 
 
@@ -125,6 +97,8 @@ def summary(ctest_code, paths, out, left_out=None, in_ci=False, has_systemd=Fals
         passed += has_passed
         if failure:
             name = case.get("name")
+            if output := case.findtext("system-out"):
+                out.write(f"---- {prefix}{name} ----\n{output.rstrip()}\n\n")
             again = "" if name == "ctest" else f"\n  to repeat it: {command_for(name, path.parent)}"
             failed.append(prefix + failure + again)
         for name, reason in skips:
@@ -139,7 +113,7 @@ def summary(ctest_code, paths, out, left_out=None, in_ci=False, has_systemd=Fals
         out.write(f"FAILED: {name}\n")
     failures = len(failed)
     if failures == 0 and (ctest_code != 0 or not cases):
-        out.write("ctest itself failed, see above\n" if cases else
+        out.write("ctest itself failed, see tests.log in the build's folder\n" if cases else
                   "no test has a name that fits the filter\n")
         failures = 1
     if left_out:
@@ -151,17 +125,12 @@ def summary(ctest_code, paths, out, left_out=None, in_ci=False, has_systemd=Fals
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--progress", action="store_true", help="filter ctest's output")
-    parser.add_argument("--summary", nargs="+", metavar=("CODE", "XML"))
     parser.add_argument("--left-out", metavar="TEXT", help="which tests were not chosen")
+    parser.add_argument("code", type=int, help="the exit code of ctest")
+    parser.add_argument("reports", nargs="+", type=pathlib.Path, metavar="XML")
     arguments = parser.parse_args()
-    if arguments.progress:
-        signal.signal(signal.SIGINT, signal.SIG_DFL)
-        progress(iter(sys.stdin), sys.stdout, sys.stdout.isatty())
-        return 0
-    code, *reports = arguments.summary
-    return summary(int(code), [pathlib.Path(report) for report in reports], sys.stdout,
-                   arguments.left_out, in_ci=os.environ.get("CI") == "true",
+    return summary(arguments.code, arguments.reports, sys.stdout, arguments.left_out,
+                   in_ci=os.environ.get("CI") == "true",
                    has_systemd=os.path.isdir("/run/systemd/system"))
 
 

@@ -11,7 +11,7 @@ import unittest
 import test_report
 
 PASSED = '<testcase name="raft/A.B" status="run"><system-out/></testcase>'
-FAILED = '<testcase name="raft/A.C" status="fail"><failure message=""/></testcase>'
+FAILED = '<testcase name="raft/A.C" status="fail"><failure message="Failed"/></testcase>'
 MISSING = ('<testcase name="sim_test_NOT_BUILT" status="notrun">'
            '<skipped message="Unable to find executable"/></testcase>')
 SKIPPED_GTEST = ('<testcase name="raft/A.D" status="notrun"><skipped message="SKIP_REGULAR_EXPR"/>'
@@ -50,6 +50,13 @@ class Summary(unittest.TestCase):
         self.assertEqual(summary(PASSED, PASSED), (0, ["2 passed, 0 failed"]))
         self.assertEqual(summary(PASSED, FAILED, code=8),
                          (1, ["FAILED: raft/A.C", again("raft/A.C"), "1 passed, 1 failed"]))
+
+    def test_a_failure_shows_its_output_and_how_it_ended(self):
+        late = ('<testcase name="a/b" status="fail"><failure message="Timeout"/>'
+                "<system-out>it waits\n</system-out></testcase>")
+        self.assertEqual(summary(ended("a/a", "quiet"), late, code=8),
+                         (1, ["---- a/b ----", "it waits", "", "FAILED: a/b: Timeout", again("a/b"),
+                              "1 passed, 1 failed"]))
 
     def test_what_was_skipped_says_why(self):
         self.assertEqual(
@@ -103,7 +110,8 @@ class Skips(unittest.TestCase):
 
     def test_a_script_that_fails_tells_its_skips_too(self):
         self.assertEqual(summary(ended("server/x", self.TWO, "fail"), code=8),
-                         (1, [*self.TOLD, "FAILED: server/x", again("server/x"),
+                         (1, ["---- server/x ----", *self.TWO.split("\n"), *self.TOLD,
+                              "FAILED: server/x", again("server/x"),
                               "0 passed, 1 failed, 2 skipped"]))
 
     def test_a_googletest_that_ctest_takes_for_a_pass_is_skipped(self):
@@ -152,28 +160,10 @@ class InCi(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             path = pathlib.Path(folder) / "tests.xml"
             path.write_text(f"<testsuite>{PASSED}{SKIPPED_SCRIPT}</testsuite>")
-            codes = [subprocess.run([sys.executable, test_report.__file__, "--summary", "0", path],
+            codes = [subprocess.run([sys.executable, test_report.__file__, "0", path],
                                     env={**os.environ, "CI": ci}, capture_output=True,
                                     check=False).returncode for ci in ("", "true")]
         self.assertEqual(codes, [0, 1])
-
-
-class Progress(unittest.TestCase):
-    LINES = ["Test project /x\n", "      Start  1: raft/A.B\n",
-             " 1/3 Test  #1: raft/A.B .......   Passed    0.01 sec\n",
-             " 2/3 Test  #2: raft/A.C .......***Failed    0.01 sec\n", "why it failed\n",
-             " 3/3 Test  #3: house/x ........***Skipped   0.01 sec\n",
-             "50% tests passed, 1 tests failed out of 2\n", "again\n"]
-
-    def test_only_failures_stay(self):
-        out = io.StringIO()
-        test_report.progress(iter(self.LINES), out, terminal=False)
-        self.assertEqual(out.getvalue(), self.LINES[3] + self.LINES[4])
-
-    def test_a_terminal_sees_the_others_pass_by(self):
-        out = io.StringIO()
-        test_report.progress(iter(self.LINES), out, terminal=True)
-        self.assertIn("\r\033[K1/3 raft/A.B\r\033[K", out.getvalue())
 
 
 if __name__ == "__main__":

@@ -19,7 +19,19 @@ class Versions(Checkout):
         tools = self.commands(*TOOLS, "cmake", "ninja", OLD_COMPILER)
         told = run(self.raftlab, "hunt", path=tools)
         self.assertEqual((told.returncode, told.stdout), (3, ""))
-        self.assertIn("needs GCC 16 or clang 22, or a later one, and g++ is: ", told.stderr)
+        self.assertRegex(told.stderr, r"needs GCC 16, .* and g\+\+ is: ")
+
+    def test_the_solution_names_an_old_compiler_and_the_remedy(self):
+        self.with_a_solution("one")
+        told = run(self.raftlab, "solution", path=self.commands(*TOOLS, OLD_COMPILER))
+        self.assertEqual((told.returncode, told.stdout), (3, ""))
+        self.assertRegex(told.stderr, r"(?s)needs GCC 16, .*CXX=g\+\+-16 .*micromamba")
+
+    def test_a_new_compiler_with_an_old_library_is_named(self):
+        (self.place / "utility").write_text("#define _GLIBCXX_RELEASE 14\n")
+        told = run("env", f"CXX=g++ -I{self.place}", self.raftlab, "hunt")
+        self.assertEqual((told.returncode, told.stdout), (3, ""))
+        self.assertIn("clang 22 with that GCC's library", told.stderr)
 
     def test_conda_replaces_an_old_cmake_and_an_old_compiler_once(self):
         cmake, gxx = shutil.which("cmake"), shutil.which("g++")

@@ -18,7 +18,7 @@ skip() { echo "$*" && exit 77; }
 # The packages of tools/needs.sh that the build finds by a header.
 libraries() {
   awk '$1 ~ /base|server|test/ && $3 ~ /^</ { printf "%s,", $2 }' <<<"$NEEDS"
-  echo libc6-dev,libstdc++6
+  echo libc6-dev
 }
 
 # unpack <release> <architecture> <packages> <folder>
@@ -53,11 +53,17 @@ if [[ $(uname -m) != x86_64 ]]; then skip "the results are compared with those o
 lacks=$(missing package arm64 | xargs)
 if [[ -n $lacks ]]; then skip "packages are missing: apt-get install $lacks"; fi
 
+gcc=$("$root/tools/conda.sh" gcc-arm64) || {
+  [[ $? == 77 ]] && skip "micromamba is missing, which fetches GCC's libraries for ARM64"
+  exit 1
+}
+
 lock arm64
 if [[ ! -x $qemu ]]; then unpack_qemu; fi
 if ! libraries | cmp -s - "$sysroot/packages"; then unpack_libraries; fi
 quietly "$out/configure.log" cmake -S "$root" -B "$out" --preset release \
   --toolchain "$root/tests/arm64/toolchain.cmake" "-DCMAKE_SYSROOT=$sysroot" \
+  "-DCMAKE_CXX_FLAGS=-D_GLIBCXX_ASSERTIONS --gcc-install-dir='$(echo "$gcc"/16.*)'" \
   "-DCMAKE_CXX_COMPILER_LAUNCHER=$root/tools/try-ccache" \
   -DRAFTLAB_BUILD_TESTS=ON -DRAFTLAB_BUILD_SERVER=ON
 build arm64 "$@"

@@ -1,6 +1,9 @@
-"""What a first ./raftlab installs and builds, and the time that it announces."""
+"""What a first ./raftlab installs and builds, and how it shows its progress."""
 
-import re
+import contextlib
+import os
+import pty
+import subprocess
 import sys
 
 from support.marks import SLOW, mark
@@ -30,34 +33,21 @@ class Solution(Checkout):
         self.assertIn("apt-get install g++\n", run(self.raftlab, "solution", path=tools).stderr)
 
 
-class Estimate(Checkout):
-    """The machine's speed is given, so no result depends on a clock."""
+class Progress(Checkout):
+    def test_a_log_gets_the_counter_of_a_long_build(self):
+        self.write("CMakeLists.txt", CMAKE + "add_custom_command(TARGET raftlab PRE_LINK "
+                                             "COMMAND sleep 11)\n")
+        self.assertRegex(run(self.raftlab, "hunt").stderr, r"\nraftlab: \[2/2\] Linking .*\n$")
 
-    def setUp(self):
-        super().setUp()
-        for name in "ab":
-            self.write(f"src/{name}.cpp", "// padding\n" * 100_000)
-        self.write("src/unit.cpp", '#include "b.cpp"\n')
-        self.write("CMakeLists.txt", CMAKE.replace("main.cpp", "main.cpp src/a.cpp src/unit.cpp"))
-        with open(self.root / "tools/setup.sh", "a", encoding="utf-8") as setup:
-            setup.write('slowness() { echo "$PERCENT"; }\n')
-
-    def announced(self, changed, compilers, percent):
-        for name in changed:
-            (self.root / f"src/{name}.cpp").touch()
-        told = run("env", f"CMAKE_BUILD_PARALLEL_LEVEL={compilers}", f"PERCENT={percent}",
-                   self.raftlab, "hunt")
-        return int(re.search(r"this takes about (\d+) s", told.stderr)[1])
-
-    def test_it_follows_the_work_the_cores_and_the_speed(self):
-        whole = self.announced("", compilers=1, percent=100)
-        for changed, compilers, percent, share in (
-                ("ab", 1, 300, 3), ("ab", 2, 100, 0.5), ("ab", 8, 100, 0.5), ("b", 1, 100, 0.5)):
-            self.assertAlmostEqual(self.announced(changed, compilers, percent) / whole, share,
-                                   delta=share / 20)
-
-    def test_the_probe_compiles(self):
-        told = run("bash", "-c", 'root=$PWD; source tools/build_time.sh; '
-                   'compiler() { g++ "$@" && echo passed >>probes; }; slowness 2', cwd=self.root)
-        self.assertRegex(told.stdout, r"^\d+\n$")
-        self.assertEqual((self.root / "probes").read_text(), "passed\n" * 2)
+    def test_a_terminal_gets_each_step_in_place_of_the_last(self):
+        ours, theirs = pty.openpty()
+        self.addCleanup(os.close, ours)
+        subprocess.run([self.raftlab, "hunt"], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+                       stderr=theirs, check=True)
+        os.close(theirs)
+        shown = b""
+        with contextlib.suppress(OSError):  # Linux ends a terminal's output with an error
+            while part := os.read(ours, 4096):
+                shown += part
+        self.assertRegex(shown, rb"^raftlab: building .*\n\r.*\[1/2\] Building .*\r.*\[2/2\] .*\r")
+        self.assertEqual(shown.count(b"\n"), 1)

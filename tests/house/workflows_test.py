@@ -50,7 +50,7 @@ class Workflows(unittest.TestCase):
                 print(f'<testcase name="{test}"><skipped message="SKIP_RETURN_CODE=77"/>'
                       '</testcase>', file=report, flush=True)
                 self.assertEqual(code, subprocess.call(
-                    [sys.executable, ROOT / "tools/test_report.py", "--summary", "0", report.name],
+                    [sys.executable, ROOT / "tools/test_report.py", "0", report.name],
                     env={**os.environ, "CI": "true", "GITHUB_ACTIONS": on_github},
                     stdout=subprocess.DEVNULL), test)
 
