@@ -17,11 +17,11 @@ clean:
 	rm -rf raft tests grader/adapter grader/module
 
 raft: main.cpp $(wildcard *.h)
-	$(CXX) -std=c++17 $(CXXFLAGS) -o $@ $<
+	$(CXX) -std=c++23 $(CXXFLAGS) -o $@ $<
 tests: tests.cpp $(wildcard *.h)
-	$(CXX) -std=c++17 $(CXXFLAGS) -o $@ $<
+	$(CXX) -std=c++23 $(CXXFLAGS) -o $@ $<
 grader/adapter: grader/adapter.cpp grader/module/raftlab.h $(wildcard *.h)
-	$(CXX) -std=c++20 -O1 $(CXXFLAGS) -Igrader/module -o $@ $<
+	$(CXX) -std=c++23 -O1 $(CXXFLAGS) -Igrader/module -o $@ $<
 
 # The grader's starter code has the header that speaks its protocol.
 grader/module/raftlab.h:

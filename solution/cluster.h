@@ -2,9 +2,9 @@
 // A mistake in a scenario, such as an unknown node, throws std::runtime_error.
 #pragma once
 #include <functional>
-#include <iomanip>
 #include <iostream>
 #include <memory>
+#include <print>
 #include <random>
 #include <stdexcept>
 
@@ -24,9 +24,9 @@ class Cluster {
 
   // Starts all nodes. The same seed gives the same timeouts, and so the same run.
   Cluster(int size, unsigned seed, std::ostream& events = std::cout) : dice(seed), out(events) {
-    require(size >= 3 && size <= 5, "a cluster has 3 to 5 nodes, not " + std::to_string(size));
+    require(size >= 3 && size <= 5, "a cluster has 3 to 5 nodes, not {}", size);
     for (int i = 0; i < size; ++i) ids.emplace_back(1, "ABCDE"[i]);
-    for (const NodeId& id : ids) computers[id] = std::make_unique<Computer>(*this, id);
+    for (const NodeId& id : ids) computers.try_emplace(id, *this, id);
     for (const NodeId& id : ids) start(id);
   }
   Cluster(const Cluster&) = delete;  // the computers refer to it
@@ -54,36 +54,36 @@ class Cluster {
   // ---- Act ----
 
   void sendCommand(const std::string& command, const NodeId& to) {
-    print("Client sends command \"" + command + "\" to " + to);
+    print("Client sends command {:?} to {}", command, to);
     requests.push_back(command);
-    if (isRunning(to)) node(to).onCommand(static_cast<RequestId>(requests.size() - 1), command);
+    if (isRunning(to)) node(to).onCommand(std::ssize(requests) - 1, command);
   }
   // A crash: only the node's PersistentState remains, so a Node& from node() becomes invalid.
   void stop(const NodeId& id) {
-    require(isRunning(id), "Node " + id + " is stopped already");
-    print("Node " + id + " suddenly stops responding");
+    require(isRunning(id), "Node {} is stopped already", id);
+    print("Node {} suddenly stops responding", id);
     computer(id).applied.clear();
     computer(id).node.reset();
   }
   void start(const NodeId& id) {
-    require(!isRunning(id), "Node " + id + " is running already");
+    require(!isRunning(id), "Node {} is running already", id);
     std::vector<NodeId> peers = ids;
-    peers.erase(std::find(peers.begin(), peers.end(), id));
+    std::erase(peers, id);
     computer(id).node = std::make_unique<Node>(id, peers, computer(id).disk, computer(id));
-    print("Node " + id + " starts as a Follower in term " + std::to_string(node(id).currentTerm));
+    print("Node {} starts as a Follower in term {}", id, node(id).currentTerm);
   }
   // Cuts these nodes off from the rest, in place of any earlier partition.
   void partition(const std::set<NodeId>& side) {
-    std::string names;
-    for (const NodeId& id : side) names += (names.empty() ? "" : ", ") + computer(id).id;
-    print(side.empty() ? "The network heals" : "A partition cuts " + names + " off from the rest");
+    for (const NodeId& id : side) computer(id);  // refuses an unknown node
     bus.partition(side);
+    if (side.empty()) return print("The network heals");
+    print("A partition cuts {:n:} off from the rest", side);
   }
   void partition(std::initializer_list<ListedId> side) { partition({side.begin(), side.end()}); }
   void heal() { partition({}); }
   // Each later message arrives again after this delay. 0 ends that.
   void duplicateMessages(int delay) {
-    print(delay > 0 ? "The network duplicates messages" : "The network stops duplicating messages");
+    print("The network {} messages", delay > 0 ? "duplicates" : "stops duplicating");
     bus.duplicate(delay);
   }
   // In this direction only.
@@ -92,7 +92,7 @@ class Cluster {
   }
   // Replaces the node's running timer, to choose who times out first.
   void setTimer(const NodeId& id, int milliseconds) {
-    require(isRunning(id), "Node " + id + " is stopped, and has no timer");
+    require(isRunning(id), "Node {} is stopped, and has no timer", id);
     computer(id).setTimer(milliseconds);
   }
 
@@ -101,7 +101,7 @@ class Cluster {
   bool isRunning(const NodeId& id) { return computer(id).node != nullptr; }
   const std::vector<std::string>& applied(const NodeId& id) { return computer(id).applied; }
   Node& node(const NodeId& id) {
-    require(isRunning(id), "Node " + id + " is stopped");
+    require(isRunning(id), "Node {} is stopped", id);
     return *computer(id).node;
   }
   // Empty if nobody leads. A leader that is cut off still acts as one, so the newest term counts.
@@ -130,28 +130,30 @@ class Cluster {
     // Unlike std::uniform_int_distribution, % gives the same numbers with every compiler.
     int random(int min, int max) override { return min + int(cluster.dice() % (max - min + 1)); }
     void apply(int /*index*/, const std::string& command) override { applied.push_back(command); }
-    void print(const std::string& event) override { cluster.print(event); }
+    void print(const std::string& event) override { cluster.print("{}", event); }
     void acknowledge(RequestId request) override {
       cluster.acknowledged.push_back(cluster.requests.at(request));
-      print("Client receives the acknowledgement of \"" + cluster.acknowledged.back() + "\"");
+      cluster.print("Client receives the acknowledgement of {:?}", cluster.acknowledged.back());
     }
   };
 
   Computer& computer(const NodeId& id) {
-    if (const auto found = computers.find(id); found != computers.end()) return *found->second;
-    throw std::runtime_error(id.empty() ? "there is no leader: wait for one with runUntil()"
-                                        : "there is no Node " + id + ", only A to " + ids.back());
+    require(!id.empty(), "there is no leader: wait for one with runUntil()");
+    require(computers.contains(id), "there is no Node {}, only A to {}", id, ids.back());
+    return computers.at(id);
   }
-  static void require(bool condition, const std::string& mistake) {
-    if (!condition) throw std::runtime_error(mistake);
+  template <class... Args>
+  static void require(bool holds, std::format_string<Args&...> mistake, Args&&... args) {
+    if (!holds) throw std::runtime_error(std::format(mistake, args...));
   }
-  void print(const std::string& event) {
-    out << "Time " << std::setw(3) << bus.now() << ": " << event << '\n';
+  template <class... Args>
+  void print(std::format_string<Args&...> event, Args&&... args) {
+    std::println(out, "Time {:3}: {}", bus.now(), std::format(event, args...));
   }
 
   MessageBus bus;
   std::mt19937 dice;
   std::ostream& out;
-  std::map<NodeId, std::unique_ptr<Computer>> computers;
+  std::map<NodeId, Computer> computers;
   std::vector<std::string> requests;  // the client's commands, by RequestId
 };

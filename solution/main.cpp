@@ -1,5 +1,5 @@
 // Plays the challenge's three examples, a split vote and a partition.
-//   g++ -std=c++17 -o raft main.cpp && ./raft
+//   g++ -std=c++23 -o raft main.cpp && ./raft
 #include "cluster.h"
 
 // ---- The summary, which each scenario reads from its nodes ----
@@ -7,36 +7,33 @@
 std::vector<std::string> summary;
 
 void heading(const std::string& title) {
-  std::cout << (summary.empty() ? "" : "\n") << title << '\n';
+  std::println("{}{}", summary.empty() ? "" : "\n", title);
   summary.push_back(title);
 }
 
 // The running nodes for which the condition holds, such as "A, C".
-template <class Condition>
-std::string nodesWhere(Cluster& cluster, Condition holds) {
-  std::string names;
+std::string nodesWhere(Cluster& cluster, const std::function<bool(const Node&)>& holds) {
+  std::set<NodeId> found;
   for (const NodeId& id : cluster.ids) {
-    if (cluster.isRunning(id) && holds(cluster.node(id))) names += (names.empty() ? "" : ", ") + id;
+    if (cluster.isRunning(id) && holds(cluster.node(id))) found.insert(id);
   }
-  return names.empty() ? "nobody" : names;
+  return found.empty() ? "nobody" : std::format("{:n:}", found);
 }
 
 void sumUpVotes(Cluster& cluster, const NodeId& id) {
-  const Node& candidate = cluster.node(id);
-  const std::string voters = nodesWhere(cluster, [&](const Node& node) {
-    return node.currentTerm == candidate.currentTerm && node.votedFor == id;
-  });
-  summary.push_back("  " + id +
-                    (candidate.role == Role::Leader ? " leads" : " has no majority in") + " term " +
-                    std::to_string(candidate.currentTerm) + " with the votes of " + voters +
-                    ", out of " + std::to_string(cluster.ids.size()) + " nodes.");
+  const int term = cluster.node(id).currentTerm;
+  const auto hasVoted = [&](const Node& it) { return it.currentTerm == term && it.votedFor == id; };
+  const auto* outcome = cluster.node(id).role == Role::Leader ? "leads" : "has no majority in";
+  summary.push_back(std::format("  {} {} term {} with the votes of {}, out of {} nodes.", id,
+                                outcome, term, nodesWhere(cluster, hasVoted), cluster.ids.size()));
 }
 
 void sumUpCommand(Cluster& cluster, const std::string& command) {
-  const auto isIn = [&](const auto& list) { return std::count(list.begin(), list.end(), command); };
+  const auto isIn = [&](const auto& commands) { return std::ranges::contains(commands, command); };
   const auto hasApplied = [&](const Node& node) { return isIn(cluster.applied(node.id)); };
-  summary.push_back("  " + command + (isIn(cluster.acknowledged) ? " is" : " is not") +
-                    " acknowledged, and is applied by " + nodesWhere(cluster, hasApplied) + ".");
+  summary.push_back(std::format("  {} {} acknowledged, and is applied by {}.", command,
+                                isIn(cluster.acknowledged) ? "is" : "is not",
+                                nodesWhere(cluster, hasApplied)));
 }
 
 // ---- The scenarios ----
@@ -112,12 +109,12 @@ int main(int argc, char** argv) try {
   const std::string seed = argc > 1 ? argv[1] : "1";
   const bool isNumber = !seed.empty() && seed.find_first_not_of("0123456789") == std::string::npos;
   if (argc > 2 || !isNumber || seed.size() > 9) {
-    std::cerr << "error: expected at most a seed of up to 9 digits, as in: " << argv[0] << " 7\n";
+    std::println(stderr, "error: expected at most a seed of up to 9 digits, as in: {} 7", argv[0]);
     return 1;
   }
   playAll(std::stoi(seed));
-  std::cout << "\nSummary, read from the nodes\n";
-  for (const std::string& line : summary) std::cout << "  " << line << '\n';
+  std::println("\nSummary, read from the nodes");
+  for (const std::string& line : summary) std::println("  {}", line);
   return 0;
 } catch (const std::exception& error) {
   std::cerr << "error: " << error.what() << '\n';

@@ -3,7 +3,6 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <utility>
 
 #include "node.h"
 
@@ -38,8 +37,7 @@ class MessageBus {
   // Takes the next message that has arrived by now, if there is one.
   std::optional<Envelope> receive() {
     while (!inFlight.empty() && inFlight.begin()->first <= time) {
-      Envelope envelope = inFlight.begin()->second;
-      inFlight.erase(inFlight.begin());
+      Envelope envelope = inFlight.extract(inFlight.begin()).mapped();
       if (!isCut(envelope)) return envelope;
     }
     return std::nullopt;
@@ -48,7 +46,7 @@ class MessageBus {
  private:
   static constexpr int defaultLatency = 2;
 
-  bool isCut(const Envelope& each) const { return side.count(each.from) != side.count(each.to); }
+  bool isCut(const Envelope& it) const { return side.contains(it.from) != side.contains(it.to); }
 
   int time = 0;
   int duplicateAfter = 0;

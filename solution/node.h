@@ -3,9 +3,9 @@
 #pragma once
 #include <algorithm>
 #include <cstdint>
+#include <format>
 #include <map>
 #include <set>
-#include <sstream>
 #include <string>
 #include <utility>
 #include <variant>
@@ -109,10 +109,10 @@ class Node : public PersistentState {
   // The command is acknowledged if this node leads until the command is committed.
   void onCommand(RequestId request, const std::string& command) {
     if (role != Role::Leader) return say("refuses the command: it is not the Leader");
-    log.push_back({currentTerm, command});
+    log.push_back({.term = currentTerm, .command = command});
     host.persist(*this);
     waiting[lastIndex()] = request;
-    say("appends ", describe(lastIndex()), " and sends AppendEntries");
+    say("appends {} and sends AppendEntries", describe(lastIndex()));
     for (const NodeId& peer : peers) sendAppendEntries(peer);
   }
 
@@ -121,6 +121,7 @@ class Node : public PersistentState {
 
   int lastIndex() const { return static_cast<int>(log.size()); }
   int termAt(int index) const { return index == 0 ? 0 : log.at(index - 1).term; }
+  int lastTerm() const { return termAt(lastIndex()); }
   // Any two majorities share a node. That node carries a decision from one to the next.
   bool isMajority(std::size_t nodes) const { return 2 * nodes > peers.size() + 1; }
 
@@ -130,7 +131,7 @@ class Node : public PersistentState {
   void resetElectionTimer() { host.setTimer(host.random(minElectionTimeout, maxElectionTimeout)); }
 
   void enterTerm(int term) {
-    if (role != Role::Follower) say("sees the newer term ", term, " and steps down to Follower");
+    if (role != Role::Follower) say("sees the newer term {} and steps down to Follower", term);
     if (role == Role::Leader) resetElectionTimer();
     role = Role::Follower;
     currentTerm = term;
@@ -147,38 +148,39 @@ class Node : public PersistentState {
     leaderId = "";
     host.persist(*this);
     resetElectionTimer();  // to try again if nobody wins
-    say("times out and becomes Candidate in term ", currentTerm);
+    say("times out and becomes Candidate in term {}", currentTerm);
     say("votes for itself and sends RequestVote");
-    for (const NodeId& peer : peers) {
-      host.send(peer, RequestVote{currentTerm, id, lastIndex(), termAt(lastIndex())});
-    }
+    const RequestVote request{.term = currentTerm,
+                              .candidateId = id,
+                              .lastLogIndex = lastIndex(),
+                              .lastLogTerm = lastTerm()};
+    for (const NodeId& peer : peers) host.send(peer, request);
   }
 
   void receive(const NodeId& from, const RequestVote& request) {
     const auto refuse = [&](const std::string& reason) {
-      say("refuses to vote for ", from, ": ", reason);
-      host.send(from, RequestVoteResponse{currentTerm, false});
+      say("refuses to vote for {}: {}", from, reason);
+      host.send(from, RequestVoteResponse{.term = currentTerm, .voteGranted = false});
     };
     if (request.term < currentTerm) return refuse("that term is over");
     // One vote in a term means at most one leader in that term.
     if (!votedFor.empty() && votedFor != from) return refuse("it has voted for " + votedFor);
     // A majority has each committed entry, so a candidate without it cannot win (§5.4.1). Pairs
     // compare the last terms first, and the lengths only if those are equal.
-    if (std::pair(request.lastLogTerm, request.lastLogIndex) <
-        std::pair(termAt(lastIndex()), lastIndex())) {
+    if (std::pair(request.lastLogTerm, request.lastLogIndex) < std::pair(lastTerm(), lastIndex())) {
       return refuse("its own log is more up-to-date");
     }
     votedFor = request.candidateId;
     host.persist(*this);
     resetElectionTimer();
-    say("receives RequestVote and votes for ", from, " in term ", currentTerm);
-    host.send(from, RequestVoteResponse{currentTerm, true});
+    say("receives RequestVote and votes for {} in term {}", from, currentTerm);
+    host.send(from, RequestVoteResponse{.term = currentTerm, .voteGranted = true});
   }
 
   void receive(const NodeId& from, const RequestVoteResponse& response) {
     if (role != Role::Candidate || response.term != currentTerm || !response.voteGranted) return;
     votes.insert(from);
-    say("receives the vote of ", from, ": with its own, ", votes.size(), " of ", peers.size() + 1);
+    say("receives the vote of {}: with its own, {} of {}", from, votes.size(), peers.size() + 1);
     if (isMajority(votes.size())) becomeLeader();
   }
 
@@ -189,7 +191,7 @@ class Node : public PersistentState {
       nextIndex[peer] = lastIndex() + 1;
       matchIndex[peer] = 0;
     }
-    say("has a majority and becomes Leader of term ", currentTerm);
+    say("has a majority and becomes Leader of term {}", currentTerm);
     sendHeartbeats();
   }
 
@@ -204,17 +206,21 @@ class Node : public PersistentState {
 
   void sendAppendEntries(const NodeId& peer) {
     const int prev = nextIndex[peer] - 1;
-    const std::vector<Entry> entries(log.begin() + prev, log.end());
-    host.send(peer, AppendEntries{currentTerm, id, prev, termAt(prev), entries, commitIndex});
+    host.send(peer, AppendEntries{.term = currentTerm,
+                                  .leaderId = id,
+                                  .prevLogIndex = prev,
+                                  .prevLogTerm = termAt(prev),
+                                  .entries = {log.begin() + prev, log.end()},
+                                  .leaderCommit = commitIndex});
   }
 
   void receive(const NodeId& from, const AppendEntries& request) {
     const auto refuse = [&](const std::string& reason) {
-      say("refuses AppendEntries from ", from, ": ", reason);
-      host.send(from, AppendEntriesResponse{currentTerm, false, 0});
+      say("refuses AppendEntries from {}: {}", from, reason);
+      host.send(from, AppendEntriesResponse{.term = currentTerm, .success = false});
     };
     if (request.term < currentTerm) return refuse("that term is over");
-    if (leaderId.empty()) say("is a Follower of Leader ", from, " in term ", currentTerm);
+    if (leaderId.empty()) say("is a Follower of Leader {} in term {}", from, currentTerm);
     role = Role::Follower;  // a candidate has lost this term's election
     leaderId = request.leaderId;
     resetElectionTimer();
@@ -222,24 +228,25 @@ class Node : public PersistentState {
     // Two logs with the same term at one index are equal up to there, so one comparison is enough.
     int index = request.prevLogIndex;
     if (index > lastIndex() || termAt(index) != request.prevLogTerm) {
-      return refuse("their logs differ at index " + std::to_string(index));
+      return refuse(std::format("their logs differ at index {}", index));
     }
     for (const Entry& entry : request.entries) store(++index, entry);
     if (!request.entries.empty()) host.persist(*this);
     // Entries after `index` were not compared, and may still be an old leader's.
     commitUpTo(std::min(request.leaderCommit, index));
-    host.send(from, AppendEntriesResponse{currentTerm, true, index});
+    host.send(from,
+              AppendEntriesResponse{.term = currentTerm, .success = true, .matchIndex = index});
   }
 
   void store(int index, const Entry& entry) {
     if (index <= lastIndex()) {
       // Only a conflict deletes: a late request must not undo what a newer one has added.
       if (termAt(index) == entry.term) return;
-      say("deletes the conflicting ", describe(index), " and all after it");
+      say("deletes the conflicting {} and all after it", describe(index));
       log.resize(index - 1);
     }
     log.push_back(entry);
-    say("appends ", describe(index), " and tells the Leader");
+    say("appends {} and tells the Leader", describe(index));
   }
 
   void receive(const NodeId& from, const AppendEntriesResponse& response) {
@@ -260,10 +267,10 @@ class Node : public PersistentState {
     // A later leader may overwrite an entry of an earlier term even if a majority has it (Figure
     // 8). So such an entry is committed only together with a later one of this term.
     for (; index > commitIndex && termAt(index) == currentTerm; --index) {
-      std::size_t copies = 1;  // the leader's own
-      for (const NodeId& peer : peers) copies += matchIndex[peer] >= index ? 1 : 0;
+      const auto hasIt = [&](const NodeId& peer) { return matchIndex[peer] >= index; };
+      const std::size_t copies = 1 + std::ranges::count_if(peers, hasIt);  // with the leader's own
       if (!isMajority(copies)) continue;
-      say("commits index ", index, ": ", copies, " of ", peers.size() + 1, " nodes have it");
+      say("commits index {}: {} of {} nodes have it", index, copies, peers.size() + 1);
       return commitUpTo(index);
     }
   }
@@ -272,25 +279,21 @@ class Node : public PersistentState {
     commitIndex = std::max(commitIndex, index);
     while (lastApplied < commitIndex) {
       ++lastApplied;
-      say("applies the committed ", describe(lastApplied));
+      say("applies the committed {}", describe(lastApplied));
       host.apply(lastApplied, log.at(lastApplied - 1).command);
-      if (waiting.count(lastApplied) != 0) host.acknowledge(waiting[lastApplied]);
-      waiting.erase(lastApplied);
+      if (const auto request = waiting.extract(lastApplied)) host.acknowledge(request.mapped());
     }
   }
 
   // ---- Printing ----
 
   std::string describe(int index) const {
-    return "(term=" + std::to_string(termAt(index)) + ", index=" + std::to_string(index) +
-           ", command=\"" + log.at(index - 1).command + "\")";
+    const auto& [term, command] = log.at(index - 1);
+    return std::format("(term={}, index={}, command={:?})", term, index, command);
   }
 
-  // Prints "Node A " and all arguments as one line.
-  template <class... Parts>
-  void say(const Parts&... parts) const {
-    std::ostringstream line;
-    (line << ... << parts);
-    host.print("Node " + id + " " + line.str());
+  template <class... Args>
+  void say(std::format_string<Args&...> event, Args&&... args) const {
+    host.print(std::format("Node {} {}", id, std::format(event, args...)));
   }
 };

@@ -1,5 +1,5 @@
 // Tests single rules on one node, then whole clusters, then random faults.
-//   g++ -std=c++17 -o tests tests.cpp && ./tests
+//   g++ -std=c++23 -o tests tests.cpp && ./tests
 // `./tests 7` prints the run with random faults of seed 7.
 #include "cluster.h"
 
@@ -8,7 +8,7 @@ using Commands = std::vector<std::string>;
 // Ends the test unless the condition holds, and names its line.
 #define CHECK(...) check((__VA_ARGS__), #__VA_ARGS__, __LINE__)
 void check(bool holds, const char* condition, int line) {
-  if (!holds) throw std::runtime_error("tests.cpp:" + std::to_string(line) + ": " + condition);
+  if (!holds) throw std::runtime_error(std::format("tests.cpp:{}: {}", line, condition));
 }
 
 std::ostream silent(nullptr);  // give a Cluster std::cout instead to watch its test
@@ -29,8 +29,8 @@ struct Probe : Host {
   explicit Probe(const std::vector<int>& terms, const std::vector<NodeId>& peers = {"B", "C"})
       : disk(withLog(terms)), node("A", peers, disk, *this) {}
   static PersistentState withLog(const std::vector<int>& terms) {
-    PersistentState state{terms.back(), "", {}};
-    for (const int term : terms) state.log.push_back({term, "old"});
+    PersistentState state{.currentTerm = terms.back(), .votedFor = "", .log = {}};
+    for (const int term : terms) state.log.push_back({.term = term, .command = "old"});
     return state;
   }
 
@@ -42,14 +42,16 @@ struct Probe : Host {
   }
   template <class Type>
   Type sentTo(const NodeId& peer) {
-    CHECK(sent.count(peer) == 1 && std::holds_alternative<Type>(sent[peer]));
+    CHECK(sent.contains(peer) && std::holds_alternative<Type>(sent[peer]));
     return std::get<Type>(sent[peer]);
   }
+  // {term, candidateId, lastLogIndex, lastLogTerm}
   bool grants(const RequestVote& request) {
     deliver(request.candidateId, request);
     CHECK(sentTo<RequestVoteResponse>(request.candidateId).term == node.currentTerm);
     return sentTo<RequestVoteResponse>(request.candidateId).voteGranted;
   }
+  // {term, leaderId, prevLogIndex, prevLogTerm, entries, leaderCommit}
   bool accepts(const AppendEntries& request) {
     deliver(request.leaderId, request);
     CHECK(sentTo<AppendEntriesResponse>(request.leaderId).term == node.currentTerm);
@@ -57,7 +59,7 @@ struct Probe : Host {
   }
   void elect() {
     node.onTimeout();
-    deliver("B", RequestVoteResponse{node.currentTerm, true});
+    deliver("B", RequestVoteResponse{.term = node.currentTerm, .voteGranted = true});
     CHECK(node.role == Role::Leader);
   }
 
@@ -103,17 +105,17 @@ void votesOnlyForAnUpToDateLog() {
 void countsEachVoteOfThisTermOnce() {
   Probe a({1}, {"B", "C", "D", "E"});
   a.node.onTimeout();
-  a.deliver("E", RequestVoteResponse{2, true});
+  a.deliver("E", RequestVoteResponse{.term = 2, .voteGranted = true});
   a.node.onTimeout();
-  a.deliver("D", RequestVoteResponse{2, true});
-  a.deliver("C", RequestVoteResponse{3, false});
-  a.deliver("B", RequestVoteResponse{3, true});
-  a.deliver("B", RequestVoteResponse{3, true});
+  a.deliver("D", RequestVoteResponse{.term = 2, .voteGranted = true});
+  a.deliver("C", RequestVoteResponse{.term = 3, .voteGranted = false});
+  a.deliver("B", RequestVoteResponse{.term = 3, .voteGranted = true});
+  a.deliver("B", RequestVoteResponse{.term = 3, .voteGranted = true});
   CHECK(a.node.role == Role::Candidate);
-  a.deliver("D", RequestVoteResponse{3, true});
+  a.deliver("D", RequestVoteResponse{.term = 3, .voteGranted = true});
   CHECK(a.node.role == Role::Leader && a.timer == heartbeatInterval);
   CHECK(a.sentTo<AppendEntries>("E").prevLogIndex == 1);
-  a.deliver("E", RequestVoteResponse{3, true});
+  a.deliver("E", RequestVoteResponse{.term = 3, .voteGranted = true});
   CHECK(a.sent.empty());  // it does not become leader again
 }
 
@@ -132,7 +134,7 @@ void aLeaderStepsDownForANewerTerm() {
   Probe a({1});
   a.elect();
   a.node.onCommand(7, "lost");
-  a.deliver("B", AppendEntriesResponse{3, false, 0});
+  a.deliver("B", AppendEntriesResponse{.term = 3, .success = false});
   CHECK(a.node.role == Role::Follower && a.timer >= minElectionTimeout && a.sent.empty());
   CHECK(a.node.leaderId.empty());
   CHECK(a.accepts({3, "C", 1, 1, {{3, "other"}}, 2}));
@@ -144,7 +146,7 @@ void ignoresMessagesOfOlderTerms() {
   CHECK(!a.grants({1, "C", 1, 2}) && a.node.votedFor.empty());
   CHECK(!a.accepts({1, "C", 0, 0, {{1, "stale"}}, 0}) && a.timer == 0);
   a.elect();
-  a.deliver("C", AppendEntriesResponse{2, true, 1});
+  a.deliver("C", AppendEntriesResponse{.term = 2, .success = true, .matchIndex = 1});
   CHECK(a.node.matchIndex.at("C") == 0);
 }
 
@@ -167,11 +169,11 @@ void keepsButDoesNotCommitEntriesBeyondARequest() {
 void stepsBackUntilTheLogsMatch() {
   Probe a({1, 1, 1});
   a.elect();
-  a.deliver("B", AppendEntriesResponse{2, false, 0});
+  a.deliver("B", AppendEntriesResponse{.term = 2, .success = false});
   CHECK(a.sentTo<AppendEntries>("B").prevLogIndex == 2);
-  a.deliver("B", AppendEntriesResponse{2, true, 3});
-  a.deliver("B", AppendEntriesResponse{2, true, 2});  // these two are late
-  a.deliver("B", AppendEntriesResponse{2, false, 0});
+  a.deliver("B", AppendEntriesResponse{.term = 2, .success = true, .matchIndex = 3});
+  a.deliver("B", AppendEntriesResponse{.term = 2, .success = true, .matchIndex = 2});  // late
+  a.deliver("B", AppendEntriesResponse{.term = 2, .success = false});                  // late
   CHECK(a.node.matchIndex.at("B") == 3 && a.node.nextIndex.at("B") == 4);
   CHECK(a.accepts({3, "C", 0, 0, {{3, "other"}}, 0}));
   a.elect();  // and starts anew
@@ -183,21 +185,22 @@ void commitsAnOldEntryOnlyWithANewOne() {
   a.elect();
   a.node.onCommand(7, "new");
   CHECK(a.sentTo<AppendEntries>("C").entries.size() == 1);
-  a.deliver("C", AppendEntriesResponse{2, true, 1});
+  a.deliver("C", AppendEntriesResponse{.term = 2, .success = true, .matchIndex = 1});
   CHECK(a.node.commitIndex == 0 && a.acknowledged.empty());
-  a.deliver("C", AppendEntriesResponse{2, true, 2});
+  a.deliver("C", AppendEntriesResponse{.term = 2, .success = true, .matchIndex = 2});
   CHECK(a.applied == Commands{"old", "new"} && a.acknowledged == std::vector<RequestId>{7});
 }
 
 void commitsTheLastEntryThatAMajorityHas() {
   Probe a({1}, {"B", "C", "D", "E"});
   a.node.onTimeout();
-  for (const char* voter : {"B", "C"}) a.deliver(voter, RequestVoteResponse{2, true});
+  for (const char* voter : {"B", "C"})
+    a.deliver(voter, RequestVoteResponse{.term = 2, .voteGranted = true});
   for (const RequestId request : {7, 8}) a.node.onCommand(request, "new");
-  a.deliver("B", AppendEntriesResponse{2, true, 2});
-  a.deliver("B", AppendEntriesResponse{2, true, 2});
+  a.deliver("B", AppendEntriesResponse{.term = 2, .success = true, .matchIndex = 2});
+  a.deliver("B", AppendEntriesResponse{.term = 2, .success = true, .matchIndex = 2});
   CHECK(a.node.commitIndex == 0);
-  a.deliver("C", AppendEntriesResponse{2, true, 3});
+  a.deliver("C", AppendEntriesResponse{.term = 2, .success = true, .matchIndex = 3});
   CHECK(a.node.commitIndex == 2);
 }
 
@@ -205,10 +208,10 @@ void commitsTheLastEntryThatAMajorityHas() {
 
 void votesOnceInATermEvenAfterACrash() {
   Cluster cluster(3, 1, silent);
-  cluster.node("A").onMessage("B", RequestVote{1, "B", 0, 0});
+  cluster.node("A").onMessage("B", RequestVote{.term = 1, .candidateId = "B"});
   cluster.stop("A");
   cluster.start("A");
-  cluster.node("A").onMessage("C", RequestVote{1, "C", 0, 0});
+  cluster.node("A").onMessage("C", RequestVote{.term = 1, .candidateId = "C"});
   CHECK(cluster.node("A").votedFor == "B");
 }
 
@@ -272,7 +275,7 @@ void actAtRandom(Cluster& cluster, std::mt19937& dice) {
     case 3: return cluster.setLatency(one, other, 1 + static_cast<int>(dice() % 40));
     case 4: return cluster.setTimer(one, 1);
     case 5: return cluster.duplicateMessages(20 * static_cast<int>(dice() % 4));
-    default: return cluster.sendCommand("SetX=" + std::to_string(dice()), one);
+    default: return cluster.sendCommand(std::format("SetX={}", dice()), one);
   }
 }
 
@@ -295,9 +298,7 @@ void runWithFaults(unsigned seed, std::ostream& events) {
   history.observe(cluster);
   CHECK(!cluster.acknowledged.empty() && cluster.acknowledged.back() == "last");
   for (const NodeId& id : cluster.ids) CHECK(cluster.applied(id) == history.applied);
-  for (const std::string& command : cluster.acknowledged) {
-    CHECK(std::count(history.applied.begin(), history.applied.end(), command) == 1);
-  }
+  for (const auto& it : cluster.acknowledged) CHECK(std::ranges::count(history.applied, it) == 1);
 }
 
 void faultsLoseNoAcknowledgedCommand() {
@@ -305,8 +306,8 @@ void faultsLoseNoAcknowledgedCommand() {
     try {
       runWithFaults(seed, silent);
     } catch (const std::exception& error) {
-      throw std::runtime_error(error.what() + ("\n  to watch it: " + program + " ") +
-                               std::to_string(seed));
+      throw std::runtime_error(
+          std::format("{}\n  to watch it: {} {}", error.what(), program, seed));
     }
   }
 }
@@ -319,7 +320,7 @@ int runAll() {
       test();
       ++passed;
     } catch (const std::exception& error) {
-      std::cout << name << " failed: " << error.what() << '\n';
+      std::println("{} failed: {}", name, error.what());
       ++failed;
     }
   };
@@ -341,20 +342,19 @@ int runAll() {
   RUN(randomTimeoutsEndASplitVote);
   RUN(halfOfTheNodesCommitNothing);
   RUN(faultsLoseNoAcknowledgedCommand);
-  std::cout << passed << " passed, " << failed << " failed\n";
+  std::println("{} passed, {} failed", passed, failed);
   return failed == 0 ? 0 : 1;
 }
 
 int main(int argc, char** argv) try {
   program = argv[0];
   if (argc == 1) return runAll();
-  unsigned seed = 0;
-  std::istringstream(argv[1]) >> seed;
+  const auto seed = static_cast<unsigned>(std::strtoul(argv[1], nullptr, 10));
   if (argc > 2 || std::to_string(seed) != argv[1]) {
-    throw std::runtime_error("the only argument is a seed, as in: " + program + " 7");
+    throw std::runtime_error(std::format("the only argument is a seed, as in: {} 7", program));
   }
   runWithFaults(seed, std::cout);
-  std::cout << "seed " << seed << " passed\n";
+  std::println("seed {} passed", seed);
 } catch (const std::exception& error) {
   std::cerr << "error: " << error.what() << '\n';
   return 1;

@@ -1,6 +1,6 @@
 // Runs the Node of ../node.h under Raftlab's grader: make grade
 #include <memory>
-#include <string>
+#include <ranges>
 
 #include "../node.h"
 #ifndef RAFTLAB_MODULE_IS_INCLUDED
@@ -64,11 +64,11 @@ class Reference : public raftlab::Node {
   }
   raftlab::State report() const override {
     constexpr std::array roles = {"follower", "candidate", "leader"};
-    std::vector<int> terms;
-    terms.reserve(node->log.size());
-    for (const Entry& entry : node->log) terms.push_back(entry.term);
-    return {roles.at(static_cast<std::size_t>(node->role)), node->currentTerm, node->votedFor,
-            terms, node->commitIndex};
+    return {.role = roles.at(std::to_underlying(node->role)),
+            .term = node->currentTerm,
+            .votedFor = node->votedFor,
+            .log = {std::from_range, node->log | std::views::transform(&Entry::term)},
+            .committed = node->commitIndex};
   }
 };
 

@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 import unittest
 
-from grader.support import GRADING, PATIENCE, ROOT, grade, outcomes
+from autograder.support import GRADING, PATIENCE, ROOT, grade, outcomes
 from support.marks import SLOW, mark
 from support.programs import program
 
@@ -72,7 +72,7 @@ class Solution(unittest.TestCase):
                          self.output("make -s raft && ./raft 7"))
 
     def test_the_summary_tells_what_the_nodes_did(self):
-        self.edit("node.h", "host.acknowledge(waiting[lastApplied]);", "{}")
+        self.edit("node.h", "host.acknowledge(request.mapped());", "{}")
         self.assertIn("SetX=10 is not acknowledged, and is applied by A, B, C", self.output("make"))
 
     def test_two_sides_of_a_partition_do_not_compile(self):
@@ -105,12 +105,12 @@ class Solution(unittest.TestCase):
             self.assertEqual((done.returncode, done.stdout), (1, ""))
             self.assertIn("./raft 7", done.stderr)
 
-    @unittest.skipUnless(shutil.which("clang++-22"), "clang 22 is missing (clang-22)")
+    @unittest.skipUnless(shutil.which("clang-22"), "clang 22 is missing (clang-22)")
     def test_with_clang(self):
         self.follow_the_readme("clang++-22")
 
     def test_its_node_passes_the_grader_strictly(self):
-        self.output(f"g++ -std=c++20 -O1 -Wall -Wextra -o reference '{GRADING}/cpp/reference.cpp'")
+        self.output(f"g++ -std=c++23 -O1 -Wall -Wextra -o reference '{GRADING}/cpp/reference.cpp'")
         code, report = grade(["./reference"], "--strict", folder=self.folder)
         self.assertEqual((code, report["failure"], report["level"], report["notes"]),
                          (0, None, 3, []))
