@@ -27,31 +27,24 @@ if(TARGET raftlab_runtime)
 endif()
 
 raftlab_script_test(NAME house/tidy COMMAND ${RAFTLAB_PYTHON} tools/tidy.py)
-raftlab_script_test(NAME house/tidy_refuses COMMAND ${RAFTLAB_PYTHON} tools/tidy_test.py)
 raftlab_script_test(NAME house/paper_map COMMAND ${RAFTLAB_PYTHON} tools/paper_map.py --check)
-raftlab_script_test(
-  NAME house/paper_map_refuses COMMAND ${RAFTLAB_PYTHON} tools/paper_map_test.py)
 raftlab_script_test(NAME house/mutants_apply COMMAND ${RAFTLAB_PYTHON} tools/mutants.py --check)
 raftlab_script_test(NAME house/runtime_mutants_apply
                     COMMAND ${RAFTLAB_PYTHON} tools/runtime_mutants.py --check)
 raftlab_script_test(NAME house/server_mutants_apply
                     COMMAND ${RAFTLAB_PYTHON} tools/server_mutants.py --check)
-raftlab_script_test(NAME house/mutants_page COMMAND ${RAFTLAB_PYTHON} tools/mutants_page_test.py)
 raftlab_script_test(NAME house/bench_tables COMMAND ${RAFTLAB_PYTHON} bench/tables_test.py)
 raftlab_script_test(NAME house/readme SLOW NEEDS ${product} ${bank}
-                    COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py)
+                    COMMAND ${RAFTLAB_PYTHON} tests/readme_test.py)
 raftlab_script_test(
   NAME house/pages SLOW NEEDS ${product}
-  COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py docs/tutorial.md docs/questions.md
+  COMMAND ${RAFTLAB_PYTHON} tests/readme_test.py docs/tutorial.md docs/questions.md
           docs/measure.md docs/reference/measure.md tests/measure_examples.md docs/demo.md
           CONTRIBUTING.md)
 raftlab_script_test(NAME house/readme_refuses SLOW NEEDS ${product}
-                    COMMAND ${RAFTLAB_PYTHON} tools/readme_test.py --self-test)
-raftlab_script_test(NAME house/requirements COMMAND ${RAFTLAB_PYTHON} tools/requirements_test.py)
-raftlab_script_test(NAME house/test_report COMMAND ${RAFTLAB_PYTHON} tools/test_report_test.py)
-raftlab_script_test(NAME house/raftlab_and_dev SLOW COMMAND ${RAFTLAB_PYTHON} tools/house_test.py)
-raftlab_script_test(NAME house/versions SLOW COMMAND ${RAFTLAB_PYTHON} tools/versions_test.py)
-set(lint tools/with_linters.sh ${RAFTLAB_PYTHON} tools/lint.py "${PROJECT_BINARY_DIR}/include")
+                    COMMAND ${RAFTLAB_PYTHON} tests/readme_test.py --self-test)
+set(lint tests/house/with_linters.sh ${RAFTLAB_PYTHON} tools/lint.py
+         "${PROJECT_BINARY_DIR}/include")
 # `./dev test --all` lints first, so this finds cached passes. Without the linters, it is the skip.
 raftlab_script_test(NAME house/lint SLOW COMMAND ${lint} --no-analyzer)
 raftlab_script_test(NAME house/lint_with_the_analyzer THOROUGH COMMAND ${lint})
@@ -60,29 +53,27 @@ if(TEST house/lint)
   # It keeps all processors busy for minutes: beside it, other tests would run out of time.
   set_tests_properties(house/lint_with_the_analyzer PROPERTIES RUN_SERIAL ON TIMEOUT 7200)
 endif()
-raftlab_script_test(
-  NAME house/lint_refuses SLOW COMMAND tools/with_linters.sh ${RAFTLAB_PYTHON} tools/lint_test.py)
-raftlab_script_test(NAME house/check_refuses SLOW
-                    COMMAND tools/with_linters.sh ${RAFTLAB_PYTHON} tools/check_test.py)
-raftlab_script_test(NAME house/nightly WAITS COMMAND ${RAFTLAB_PYTHON} tools/nightly_test.py)
-raftlab_script_test(NAME house/shell COMMAND tools/shell_test.sh)
+raftlab_script_test(NAME house/shell COMMAND tests/house/shell_test.sh)
 raftlab_script_test(
   NAME house/install SLOW NEEDS ${product}
-  COMMAND tools/install_test.sh "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")
+  COMMAND tests/house/install_test.sh "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")
 raftlab_script_test(NAME house/fetch_content THOROUGH
-                    COMMAND tools/fetch_content_test.sh "${CMAKE_CXX_COMPILER}")
+                    COMMAND tests/house/fetch_content_test.sh "${CMAKE_CXX_COMPILER}")
 
 # The lower floors build without exceptions, as the browser needs them, and the benchmarks build at
 # all, under both compilers. (clang builds the lower floors so for the lab, and the server for the
 # tests under sanitizers.)
-raftlab_script_test(NAME house/compiles_g++_lower THOROUGH COMMAND tools/compile_test.sh g++ lower)
-raftlab_script_test(NAME house/compiles_g++_bench SLOW COMMAND tools/compile_test.sh g++ bench)
+raftlab_script_test(NAME house/compiles_g++_lower THOROUGH
+                    COMMAND tests/house/compile_test.sh g++ lower)
+raftlab_script_test(NAME house/compiles_g++_bench SLOW
+                    COMMAND tests/house/compile_test.sh g++ bench)
 raftlab_script_test(NAME house/compiles_clang++-22_bench THOROUGH
-                    COMMAND tools/compile_test.sh clang++-22 bench)
+                    COMMAND tests/house/compile_test.sh clang++-22 bench)
 
 raftlab_script_test(
   NAME house/compiles_headers_alone THOROUGH
-  COMMAND tools/compile_test.sh "${CMAKE_CXX_COMPILER}" headers "${PROJECT_BINARY_DIR}/include")
+  COMMAND tests/house/compile_test.sh "${CMAKE_CXX_COMPILER}" headers
+          "${PROJECT_BINARY_DIR}/include")
 
 # The small solution needs no part of Raftlab. tests/autograder/solution_test.py follows its README.
 add_executable(solution_tests solution/tests.cpp)
@@ -162,13 +153,13 @@ if(TARGET raftlab)
     NAME house/package SLOW NEEDS ${product}
     COMMAND ${RAFTLAB_PYTHON} tests/package_test.py "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}")
   raftlab_script_test(NAME house/package_on_a_bare_debian THOROUGH NEEDS ${product}
-                      COMMAND tools/bare_debian_test.sh "${PROJECT_BINARY_DIR}")
+                      COMMAND tests/house/bare_debian_test.sh "${PROJECT_BINARY_DIR}")
   raftlab_script_test(NAME house/package_on_a_bare_debian_13 THOROUGH NEEDS ${product}
-                      COMMAND tools/bare_debian_test.sh "${PROJECT_BINARY_DIR}" trixie)
+                      COMMAND tests/house/bare_debian_test.sh "${PROJECT_BINARY_DIR}" trixie)
   raftlab_script_test(NAME house/archive_on_a_bare_debian THOROUGH NEEDS ${product}
-                      COMMAND tools/bare_archive_test.sh "${PROJECT_BINARY_DIR}")
+                      COMMAND tests/house/bare_archive_test.sh "${PROJECT_BINARY_DIR}")
   raftlab_script_test(NAME house/archive_on_a_bare_debian_13 THOROUGH NEEDS ${product}
-                      COMMAND tools/bare_archive_test.sh "${PROJECT_BINARY_DIR}" trixie)
+                      COMMAND tests/house/bare_archive_test.sh "${PROJECT_BINARY_DIR}" trixie)
 endif()
 
 # The lab: the core as WebAssembly, and its page in a browser.

@@ -12,16 +12,14 @@ import random
 import re
 import signal
 import subprocess
-import sys
 import time
 import unittest
 
+import readme_test
 from cli_test_support import PROGRAM, ROOT, Cli
 from support.process import await_work
 
 HISTORIES = ROOT / "examples/histories"
-sys.path.insert(0, str(ROOT / "tools"))
-import readme_test  # noqa: E402  (the way in which a page is read)
 
 CALL = "{:process 0, :type :invoke, :f :write, :value 1}\n"
 

@@ -3,7 +3,7 @@
 
 usage: first_host_test.py PREFIX COMPILER     (Raftlab is installed below PREFIX)
 
-Called by tools/install_test.sh. Both ways to build it are tried: by hand and with CMake. For the
+Called by house/install_test.sh. Both ways to build it are tried: by hand and with CMake. For the
 first one, the compiler searches PREFIX as it does /usr/local.
 """
 

@@ -3,7 +3,7 @@
 
 usage: package_test.py BUILD COMPILER [unittest arguments]
 
-The package is unpacked, not installed: tools/bare_debian_test.sh does that. Without cpack or
+The package is unpacked, not installed: tests/house/bare_debian_test.sh does that. Without cpack or
 dpkg-dev the test is skipped (exit 77); what needs another program is skipped without it.
 """
 

@@ -2,7 +2,7 @@
 
   run.py tests/server/http_test.py [Probes | Probes.test_name]...
   run.py --list
-  run.py --script tools/tidy_test.py [ARGUMENT...]
+  run.py --script tests/readme_test.py [ARGUMENT...]
 
 A test with servers (a ProcessTest) gets a network of its own, where that is allowed.
 Each case that is skipped gets a line `SKIPPED: CASE: REASON`, which tools/test_report.py reads.

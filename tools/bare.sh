@@ -18,7 +18,7 @@ command -v micromamba >/dev/null || refuse "micromamba is not installed" 3
 # Mounts in a namespace of our own end with us, however we end.
 if [[ -z ${RAFTLAB_OWN_MOUNTS:-} ]]; then RAFTLAB_OWN_MOUNTS=1 exec unshare --mount "$0" "$@"; fi
 
-listed=$(python3 tools/readme_test.py --list) || refuse "it needs python3 to read the README" 3
+listed=$(python3 tests/readme_test.py --list) || refuse "it needs python3 to read the README" 3
 mapfile -t commands <<<"$listed"
 if [[ $# -gt 1 ]]; then commands=("${@:2}"); fi
 

@@ -61,7 +61,7 @@ def python_commands(paths: list[str]) -> list[Command]:
     found = []
     python = [path for path in paths if path.endswith(".py")]
     if python:
-        found.append([sys.executable, "-m", "flake8", *python])
+        found.append([sys.executable, "-m", "flake8", "--max-line-length=100", *python])
     # By directory, since mypy refuses two modules of one name. They may call exempt modules.
     typed: dict[str, list[str]] = {}
     for path in itertools.filterfalse(is_test, python):

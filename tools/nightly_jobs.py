@@ -28,7 +28,8 @@ USUAL_LIMIT = 20 * 60
 LONG_LIMIT = 90 * 60
 # These analyse or compile the whole project, or grade dozens of programs.
 LONG_JOBS = re.compile(
-    r"lint_with_the_analyzer|arm64/|determinism/the_program|autograder/(course|verdicts)")
+    r"lint_with_the_analyzer|readme_on_a_bare|arm64/|determinism/the_program|"
+    r"autograder/(course|verdicts)")
 
 
 def limit_of(job: str) -> int:

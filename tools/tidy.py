@@ -3,7 +3,7 @@
 usage: tidy.py [FILE...]     all files of the checkout if none is named
 
 Every complaint is a line `file:line: what stands there; expected: what should`. The file
-tools/tidy_test.py shows each rule refusing something.
+tests/house/tidy_refuses_test.py shows each rule refusing something.
 """
 
 import concurrent.futures

@@ -1,5 +1,5 @@
-# Somebody else's project that uses an installed Raftlab, or its sources. tools/install_test.sh
-# and tools/fetch_content_test.sh build and run it.
+# Somebody else's project that uses an installed Raftlab, or its sources. The tests house/install
+# and house/fetch_content build and run it.
 cmake_minimum_required(VERSION 4.4)
 project(consumer LANGUAGES CXX)
 if(LINEAR_ALONE)

@@ -1,13 +1,9 @@
 """The tests install ccache, which must cost no second build of what ./raftlab has compiled."""
 
 import pathlib
-import sys
 
+from house.checkout import TOOLS, Checkout, run
 from support.marks import SLOW, mark
-from support.programs import ROOT
-
-sys.path.append(str(ROOT))
-from tools.house_test import TOOLS, Checkout, run  # noqa: E402
 
 MARK = mark(tier=SLOW)
 

@@ -1,12 +1,7 @@
 """./dev example, on a small checkout: it builds where ./raftlab demo does, and only what is new."""
 
-import sys
-
+from house.checkout import Checkout, run
 from support.marks import SLOW, mark
-from support.programs import ROOT
-
-sys.path.append(str(ROOT))
-from tools.house_test import Checkout, run  # noqa: E402
 
 MARK = mark(tier=SLOW)
 

@@ -4,13 +4,9 @@ import contextlib
 import os
 import pty
 import subprocess
-import sys
 
+from house.checkout import CMAKE, TOOLS, Checkout, run
 from support.marks import SLOW, mark
-from support.programs import ROOT
-
-sys.path.append(str(ROOT))
-from tools.house_test import CMAKE, TOOLS, Checkout, run  # noqa: E402
 
 MARK = mark(tier=SLOW)
 

@@ -1,4 +1,4 @@
-"""The files of a release. tools/bare_archive_test.sh also runs the archive on a bare Debian."""
+"""The files of a release. bare_archive_test.sh also runs the archive on a bare Debian."""
 
 import os
 import pathlib

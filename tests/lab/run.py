@@ -63,7 +63,7 @@ def main(folder, raftlab, test, *more_pages):
         print(f"not installed: {', '.join(missing)}")
         return SKIPPED
     if test.endswith(".md"):  # its commands build the lab
-        reader = [sys.executable, "tools/readme_test.py", test, *more_pages]
+        reader = [sys.executable, "tests/readme_test.py", test, *more_pages]
         return subprocess.run(reader, check=False).returncode
     folder = pathlib.Path(folder).resolve()
     lab = folder / "share" / "raftlab" / "lab"

@@ -1,7 +1,7 @@
 """Follows docs/runtime.md, database.md and versions.md, on free ports in place of theirs.
 
 A block right below <!-- terminal: N --> happens in that terminal. `$ ` starts a bank, `> ` is typed
-to it, and the next line is its answer, as tools/readme_test.py compares it. `^C` and `^D` are keys.
+to it, and the next line is its answer, as tests/readme_test.py compares it. `^C` and `^D` are keys.
 A line `bank: ...` after a start is its refusal, and `log: ...` a line that its log must get.
 """
 
@@ -135,7 +135,7 @@ class Bank(Terminals):
 
 @mark(needs=("counter",))
 class Counter(Page):
-    """The page's own program, which tools/install_test.sh builds."""
+    """The page's own program, which tests/house/install_test.sh builds."""
 
     def test_it_counts_its_starts(self):
         (self.folder / "build").mkdir()

@@ -1,17 +1,13 @@
 """Reads the manual for the tests: its pages, their sections and their blocks of code.
 
-tools/readme_test.py says what the commands and files in a block mean, and compares outputs.
+tests/readme_test.py says what the commands and files in a block mean, and compares outputs.
 """
 
 import dataclasses
 import re
-import sys
 
+from readme_test import ENVIRONMENT, Command, File, commands, fits, judge, run, steps
 from support.programs import ROOT
-
-sys.path.append(str(ROOT / "tools"))
-from readme_test import (ENVIRONMENT, Command, File, commands, fits, judge, run,  # noqa: E402
-                         steps)
 
 __all__ = ["ENVIRONMENT", "Block", "Command", "File", "blocks", "code_in", "commands", "fits",
            "judge", "page", "parts", "run", "section", "sections", "steps"]

@@ -16,7 +16,7 @@ PLACES = {
     "gated_member": "gated_member",
     "challenge_example": "examples/challenge_example",
     "challenge_example_small": "examples/challenge_example_small",
-    "counter": "counter",  # no build has it: tools/install_test.sh makes it from docs/runtime.md
+    "counter": "counter",  # no build has it: house/install makes it from docs/runtime.md
     "installation": ".",  # no target, but all that `cmake --install` takes
 }
 

@@ -15,7 +15,7 @@
 namespace raft::cli {
 namespace {
 
-// The table in README.md has the same words; tools/requirements_test.py compares them.
+// The table in README.md has the same words; the test house/requirements compares them.
 const std::vector<std::string> requirements = {
     "follower, candidate, leader",
     "terms",

@@ -2,7 +2,7 @@
 
 A block right below <!-- terminal: N --> happens in that terminal. `$ ` starts a program, `> ` is
 typed to it, and `^C` is that key. It must print the other lines, but numbers may differ. All other
-blocks run as in tools/readme_test.py.
+blocks run as in tests/readme_test.py.
 """
 
 import re

@@ -1,10 +1,11 @@
 """Tries ./raftlab and ./dev with a compiler, CMake or Node.js that is too old."""
 
 import shutil
-import unittest
 
-from house_test import TOOLS, Checkout, run
+from house.checkout import TOOLS, Checkout, run
+from support.marks import SLOW, mark
 
+MARK = mark(tier=SLOW)
 OLD_COMPILER = f'g++=exec {shutil.which("g++")} "$@" -U__GNUC__ -D__GNUC__=15'
 
 
@@ -58,7 +59,3 @@ class Versions(Checkout):
         told = run(self.root / "dev", "lint", path=tools)
         self.assertEqual(told.returncode, 3)
         self.assertIn("need Node.js 26 or later, and this is 25.9.0. Please install", told.stderr)
-
-
-if __name__ == "__main__":
-    unittest.main()

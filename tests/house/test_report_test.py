@@ -164,7 +164,3 @@ class InCi(unittest.TestCase):
                                     env={**os.environ, "CI": ci}, capture_output=True,
                                     check=False).returncode for ci in ("", "true")]
         self.assertEqual(codes, [0, 1])
-
-
-if __name__ == "__main__":
-    unittest.main()

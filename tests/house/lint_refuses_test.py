@@ -12,9 +12,14 @@ from unittest import mock
 import lint
 import lint_batches
 import lint_cpp
+from house.checkout import skip_without_linters
 from lint_batches import Batch
+from support.marks import SLOW, mark
+from support.programs import ROOT
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
+MARK = mark(tier=SLOW)
+setUpModule = skip_without_linters
+
 LINTER = ("tools/lint.py", "tools/lint_batches.py", "tools/lint_cpp.py", "tools/lint_js.py",
           "tools/tower.py", "tests/page/run.py",
           *(f"tools/eslint/{name}"
@@ -66,7 +71,7 @@ class Batches(unittest.TestCase):
 class Findings(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        for name in (*LINTER, ".clang-tidy", ".flake8", ".gitignore"):
+        for name in (*LINTER, ".clang-tidy", ".gitignore"):
             self.write(name, (ROOT / name).read_text("utf-8"))
         self.write("tools/lint_exempt.txt",
                    "\n".join([*LINTER, "src/old.cpp", "src/old.h", "old.py", "src/old.js"]))
@@ -235,7 +240,3 @@ class Findings(unittest.TestCase):
         self.commit()
         self.expect(1, "F401", "HEAD")
         self.expect(2, "git diff failed.*nonsense", "nonsense")
-
-
-if __name__ == "__main__":
-    unittest.main()

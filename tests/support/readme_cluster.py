@@ -13,15 +13,12 @@ import re
 import signal
 import socket
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Mapping
 
-ROOT = pathlib.Path(__file__).resolve().parents[1]
-sys.path += [str(ROOT), str(ROOT / "tests")]
-from tests.support.ports import reserve  # noqa: E402 (it needs the path above)
-from tests.support.process import isolate, outside  # noqa: E402
+from support.ports import reserve
+from support.process import isolate, outside
 
 COMMAND = "./raftlab cluster"
 CLIENT = "redis-cli "

@@ -2,10 +2,14 @@
 
 import os
 import shutil
-import unittest
 from unittest import mock
 
-from house_test import ROOT, Checkout, run
+from house.checkout import Checkout, run, skip_without_linters
+from support.marks import SLOW, mark
+from support.programs import ROOT
+
+MARK = mark(tier=SLOW)
+setUpModule = skip_without_linters
 
 CMAKE = """cmake_minimum_required(VERSION 4.4)
 project(small LANGUAGES CXX)
@@ -73,7 +77,3 @@ class Check(Checkout):
         self.commit("lib/main.cpp", "int main() {}\n")
         self.expect(1, "undeclared identifier 'EOF'")
         self.assertFalse(self.checked.exists())
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -29,7 +29,7 @@ import tempfile
 import unittest
 from dataclasses import dataclass, field, replace
 
-import readme_cluster
+from support import readme_cluster
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 SKIPPED = 77

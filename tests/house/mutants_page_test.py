@@ -38,7 +38,3 @@ class Page(unittest.TestCase):
     def test_a_mutant_without_a_result_leaves_the_page_alone(self):
         page = PAGE.replace("| `vote-twice` |", "| `another` |")
         self.assertEqual(written(page, {}), (["vote-twice"], page))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -3,8 +3,8 @@
 # usage: fetch_content_test.sh [COMPILER]
 set -eu
 compiler=${1:-g++}
-# shellcheck source=tools/consumer.sh
-. tools/consumer.sh
+# shellcheck source=tests/house/consumer.sh
+. tests/house/consumer.sh
 
 # At first without OpenSSL, which only the runtime needs.
 mkdir "$place/repository"

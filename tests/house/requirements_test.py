@@ -1,10 +1,9 @@
 """Checks the README's table from the challenge's requirements to the functions that meet them."""
 
-import pathlib
 import re
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
+from support.programs import ROOT
 
 
 def rows() -> list[list[str]]:
@@ -49,7 +48,3 @@ class Requirements(unittest.TestCase):
         for source in ("// A::f() {\n", "  A::f() {\n", "void A::f();\n{", "void A::fg() {\n"):
             self.assertFalse(defines(source, "A::f"), source)
         self.assertFalse(defines("void A::on(const C& c) {\n", "A::on(const B&)"))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -352,7 +352,3 @@ class Formatting(unittest.TestCase):
             self.assertEqual(tidy.formatting(["build/tidy_test.cpp"]), ["build/tidy_test.cpp:1"])
         finally:
             bad.unlink()
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -13,7 +13,9 @@ from unittest import mock
 import gate
 import nightly
 import nightly_jobs
+from support.marks import mark
 
+MARK = mark(computes=False)
 ENDLESS = "sleep 600"
 LONG = ": most of the night"
 INTERRUPTED = "sleep 599"  # by Ctrl-C
@@ -178,7 +180,3 @@ class Jobs(unittest.TestCase):
         self.assertEqual(len(filters), 5)
         for test in tests:
             self.assertEqual(sum(bool(re.search(each, test)) for each in filters), 1, test)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -117,7 +117,3 @@ class PaperMap(unittest.TestCase):
             with contextlib.redirect_stdout(io.StringIO()) as out:
                 self.assertEqual(paper_map.main(["--check"], root), 1)
             self.assertIn("docs/generated/paper-map.md:1: not up to date", out.getvalue())
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -4,8 +4,8 @@
 set -eu
 build=$1
 compiler=${2:-g++}
-# shellcheck source=tools/consumer.sh
-. tools/consumer.sh
+# shellcheck source=tests/house/consumer.sh
+. tests/house/consumer.sh
 
 # GNU install folders differ (lib, lib64, lib/x86_64-linux-gnu): CMake finds any under the prefix.
 quietly cmake --install "$build" --prefix "$place/installed"
