@@ -49,9 +49,7 @@ void encode(const Envelope& envelope, std::string& out, std::uint8_t peerVersion
   const std::uint8_t version = std::clamp(peerVersion, oldestCodecVersion, codecVersion);
   encodeAs(Kind::Envelope, version, envelope, out);
 }
-void encode(const Envelope& envelope, std::string& out) {
-  encode(envelope, out, oldestCodecVersion);
-}
+void encode(const Envelope& envelope, std::string& out) { encode(envelope, out, codecVersion); }
 void encode(const Write& write, std::string& out) {
   encodeAs(Kind::Write, storedVersion, write, out);
 }

@@ -17,7 +17,7 @@ namespace raft {
 constexpr std::uint8_t codecVersion = 3;
 constexpr std::uint8_t oldestCodecVersion = 2;
 
-// Append the value's bytes to `out`. A message has oldestCodecVersion, which every release reads.
+// Append the value's bytes to `out`. A message has codecVersion.
 void encode(const Envelope& envelope, std::string& out);
 void encode(const Write& write, std::string& out);
 void encode(const Snapshot& snapshot, std::string& out);

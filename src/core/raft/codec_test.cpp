@@ -148,19 +148,20 @@ TEST(Codec, TheBytesOfVersion2StayAsTheyAre) {
   const auto message = [](const Message& message) { return Envelope{1, 2, message}; };
   const Entries entries{{.term = 3, .command = "put x 1"}, Entry::noop(4)};
   const Configuration joint{.voters = {1, 2, 3}, .nextVoters = {2, 9}, .learners = {17}};
-  expectBytes(message(RequestVote::Request{7, 1, 300, 6, true}), "0201 0102 00 07 01 ac02 06 01");
-  expectBytes(message(RequestVote::Response{7, true, 7}), "0201 0102 01 07 01 07");
+  expectBytes(message(RequestVote::Request{7, 1, 300, 6, true}), "0201 0102 00 07 01 ac02 06 01",
+              2);
+  expectBytes(message(RequestVote::Response{7, true, 7}), "0201 0102 01 07 01 07", 2);
   expectBytes(message(AppendEntries::Request{7, 1, 5, 3, entries, 4, 9}),
-              "0201 0102 02 07 01 05 03 02 03 07 70757420782031 00 04 00 01 04 09");
+              "0201 0102 02 07 01 05 03 02 03 07 70757420782031 00 04 00 01 04 09", 2);
   expectBytes(message(AppendEntries::Response{7, false, 5, 0, 9, 1, true, true, {3, 4, 5}}),
-              "0201 0102 03 07 00 05 00 09 01 01 01 03 04 05");
+              "0201 0102 03 07 00 05 00 09 01 01 01 03 04 05", 2);
   expectBytes(message(InstallSnapshot::Request{7, 1, 5, 3, joint, 128, "ab", true, 9}),
-              "0201 0102 04 07 01 05 03 0107 020201 03000001 8001 02 6162 01 09");
+              "0201 0102 04 07 01 05 03 0107 020201 03000001 8001 02 6162 01 09", 2);
   expectBytes(message(InstallSnapshot::Response{7, 5, 128, 130, 0, 9}),
-              "0201 0102 05 07 05 8001 8201 00 09");
-  expectBytes(message(PreVote::Request{7, 1, 5, 6, false}), "0201 0102 06 07 01 05 06 00");
-  expectBytes(message(PreVote::Response{7, true, 8}), "0201 0102 07 07 01 08");
-  expectBytes(message(TimeoutNow::Request{7, 1, true}), "0201 0102 08 07 01 01");
+              "0201 0102 05 07 05 8001 8201 00 09", 2);
+  expectBytes(message(PreVote::Request{7, 1, 5, 6, false}), "0201 0102 06 07 01 05 06 00", 2);
+  expectBytes(message(PreVote::Response{7, true, 8}), "0201 0102 07 07 01 08", 2);
+  expectBytes(message(TimeoutNow::Request{7, 1, true}), "0201 0102 08 07 01 01", 2);
   expectBytes(Write{.id = 2, .currentTerm = 7, .votedFor = 3, .from = 5, .entries = entries},
               "0102 02 07 01 03 05 02 03 07 70757420782031 00 04 00 01 00");
   expectBytes(Snapshot{5, 3, joint, "ab"}, "0103 05 03 0107 020201 03000001 02 6162");
@@ -171,8 +172,10 @@ TEST(Codec, Version3AddsWhetherAFollowerCanLead) {
   const Envelope install{1, 2, InstallSnapshot::Response{.term = 7, .canLead = false}};
   expectBytes(append, "0301 0102 03 07 00 00 00 00 00 00 00 00 00 00 00", 3);
   expectBytes(install, "0301 0102 05 07 00 00 00 00 00 00", 3);
-  EXPECT_EQ(decodeEnvelope(bytesOf(append)), (Envelope{1, 2, AppendEntries::Response{7}}));
-  EXPECT_EQ(decodeEnvelope(bytesOf(install)), (Envelope{1, 2, InstallSnapshot::Response{7}}));
+  EXPECT_EQ(decodeEnvelope(bytesOf(append, 2)), (Envelope{1, 2, AppendEntries::Response{7}}));
+  EXPECT_EQ(decodeEnvelope(bytesOf(install, 2)), (Envelope{1, 2, InstallSnapshot::Response{7}}));
+  EXPECT_EQ(decodeEnvelope(bytesOf(append)), append);
+  EXPECT_EQ(decodeEnvelope(bytesOf(install)), install);
 }
 
 TEST(Codec, EachValueComesBackAndSpoiltBytesAreRefusedOrAnotherValue) {
