@@ -94,7 +94,6 @@ class Admin(ServerTest):
         obstacles = [new.data / f"snapshot-{index:010}.fetched.tmp" for index in range(300)]
         for each in obstacles:
             each.mkdir()
-        # The `admin` of 0.5.0 keeps waiting only after these words.
         until(lambda: str(first.call("RAFT", "ADD", new.peer))
               .startswith("-UNKNOWN The change has begun"), "the change to begin")
         with subprocess.Popen([PROGRAM, "admin", "--server", f"127.0.0.1:{first.port}", "add",

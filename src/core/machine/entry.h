@@ -57,19 +57,17 @@ struct FinishRemoval {  // marks it as Removed, once it has left the configurati
 };
 struct CompareDigests {};  // the members compare their digests
 // Raises the version in force, unless a member is missing from `agreed`: one may have been added
-// after the leader asked. Releases before protocol 3 would skip this entry, so none may get it.
+// after the leader asked.
 struct RaiseVersion {
   MachineVersion version = 1;
   ServerSet agreed = {};
 };
-// Sets the cluster's time back from that of its own stamp. Like a RaiseVersion, it shuts out the
-// releases that would skip it.
+// Sets the cluster's time back from that of its own stamp.
 struct SetTime {
   std::uint64_t requestId = 0;  // by which the member that has asked knows it
   std::uint64_t time = 0;       // as in a stamp
 };
-// As AddMember, for a member that gets no vote. Releases before protocol 9 stop at this entry, so
-// none of them can promote it.
+// As AddMember, for a member that gets no vote.
 struct AddStandby {
   AddMember member = {};
 };

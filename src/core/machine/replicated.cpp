@@ -1,10 +1,9 @@
 // A snapshot is: the length of the header (4 bytes, the lowest first), the header, and then the
-// bytes of the user's machine. The header is the State, and then the version unless that is 1. So a
-// release without versions loads a snapshot of version 1, and refuses all others. If there are
-// standbys, they follow the version, and releases before 0.17.0 refuse the snapshot.
+// bytes of the user's machine. The header is the State, and then the version unless that is 1. If
+// there are standbys, they follow the version.
 //
 // A bare header is four zero bytes, the length and the header. The machine's own store has the
-// rest. Releases before 0.15.0 refuse it.
+// rest.
 #include "machine/replicated.h"
 
 #include <algorithm>
@@ -216,7 +215,6 @@ std::optional<ServerId> ReplicatedState::change(const AddMember& addition) {
 
 void ReplicatedState::change(const AddStandby& addition) {
   if (const std::optional<ServerId> id = change(addition.member)) standbys_.insert(*id);
-  hasHadStandbys_ = true;
 }
 
 void ReplicatedState::change(const PromoteStandby& promotion) {
@@ -319,7 +317,6 @@ bool ReplicatedState::loadHeader(SnapshotSource& source) {
   if (!std::ranges::all_of(state.members, hasValidId)) return false;
   state_ = std::move(state);
   standbys_ = standbys;
-  hasHadStandbys_ = !standbys.empty();
   return true;
 }
 

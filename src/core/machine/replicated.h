@@ -111,8 +111,6 @@ class ReplicatedState {
   const std::vector<MemberRecord>& members() const { return state_.members; }
   // Those of the members that are standbys, and not removed.
   const ServerSet& standbys() const { return standbys_; }
-  // Whether it has applied or loaded a standby, which the log may then still name.
-  bool hasHadStandbys() const { return hasHadStandbys_; }
   BatchId lastBatchOf(ServerId origin) const;
   Duration time() const { return Duration(static_cast<Duration::rep>(state_.time)); }
   MachineVersion version() const { return machine_->version; }
@@ -145,7 +143,6 @@ class ReplicatedState {
   Machine* machine_;
   State state_ = {};
   ServerSet standbys_ = {};
-  bool hasHadStandbys_ = false;
   Index skipped_ = 0;
 };
 

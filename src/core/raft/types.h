@@ -4,6 +4,7 @@
 #include <chrono>
 #include <concepts>
 #include <cstdint>
+#include <format>
 
 #include "raft/fields.h"  // so that all structs of raft/ can be compared
 
@@ -74,3 +75,10 @@ class Time {
 };
 
 }  // namespace raft
+
+template <class Tag, class Rep>
+struct std::formatter<raft::Number<Tag, Rep>> : std::formatter<Rep> {
+  auto format(raft::Number<Tag, Rep> number, auto& context) const {
+    return std::formatter<Rep>::format(number.value, context);
+  }
+};

@@ -2,8 +2,7 @@
 
 #include <algorithm>
 #include <array>
-
-#include "node/words.h"
+#include <format>
 
 namespace raft::node {
 
@@ -35,7 +34,6 @@ constexpr auto labels = std::to_array<Label>({
     {"peerRefused", "connection"},
     {"acceptFailed", "connection"},
     {"stateDiverged", "state"},
-    {"entrySkipped", "state"},
     {"statesAgree", "state"},
     {"versionRaised", "state"},
     {"timeSet", "state"},
@@ -46,7 +44,6 @@ constexpr auto labels = std::to_array<Label>({
     {"storeCopied", "start"},
     {"storeNotCopied", "start"},
     {"priorityTransfer", "election"},
-    {"leasesWithheld", "start"},
 });
 static_assert(labels.size() == std::variant_size_v<Event>);
 
@@ -78,7 +75,6 @@ constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::DiskSlow, "diskSlow", "This member's disk is not known to be slow now."},
     {Error::Code::FetchFails, "fetchFails", "This member no longer waits for a snapshot."},
     {Error::Code::CommitStalled, "commitStalled", "Commits are no longer stalled at this member."},
-    {Error::Code::StandbyRefused, "standbyRefused", "The cluster has admitted this standby."},
 });
 
 AlarmLabel labelOf(Error::Code code) {
@@ -88,127 +84,133 @@ AlarmLabel labelOf(Error::Code code) {
 
 std::string listOf(const ServerSet& servers) {
   std::string list;
-  for (const ServerId id : servers) list += words(list.empty() ? "" : ", ", id);
+  for (const ServerId id : servers) list += std::format("{}{}", list.empty() ? "" : ", ", id);
   return list;
 }
 
 std::string say(const Started& it) {
-  return words("This is member ", it.id, " at ", it.address, ".");
+  return std::format("This is member {} at {}.", it.id, it.address);
 }
 std::string say(const Stopped& it) {
-  return words("This member has stopped.", it.cause.empty() ? "" : " ", it.cause);
+  return std::format("This member has stopped.{}{}", it.cause.empty() ? "" : " ", it.cause);
 }
 std::string say(const AwaitingAdmission&) {
   return "This member waits to be admitted to a cluster.";
 }
 std::string say(const ConfigurationCommitted& it) {
-  return words("Voters: ", listOf(it.voters),
-               it.learners.empty() ? "" : "; learners: ", listOf(it.learners), ".");
+  return std::format("Voters: {}{}{}.", listOf(it.voters),
+                     it.learners.empty() ? "" : "; learners: ", listOf(it.learners));
 }
 std::string say(const LeaderElected& it) {
-  return words("Member ", it.leader, " leads term ", it.term, ".");
+  return std::format("Member {} leads term {}.", it.leader, it.term);
 }
 std::string say(const SnapshotSaved& it) {
-  return words("Saved a snapshot of ", it.bytes, " bytes, up to entry ", it.index, ".");
+  return std::format("Saved a snapshot of {} bytes, up to entry {}.", it.bytes, it.index);
 }
 std::string say(const SnapshotFetchStarted& it) {
-  return words("Fetching the snapshot up to entry ", it.index, " from member ", it.from, ".");
+  return std::format("Fetching the snapshot up to entry {} from member {}.", it.index, it.from);
 }
 std::string say(const SnapshotLoaded& it) {
-  return words("Loaded the leader's snapshot, up to entry ", it.index, ".");
+  return std::format("Loaded the leader's snapshot, up to entry {}.", it.index);
 }
 std::string say(const DiskFailed& it) {
   switch (it.operation) {
     // By these words in a report, the other members know of the failure. Keep them.
-    case DiskFailed::Operation::WriteLog: return words("This member cannot write: ", it.cause);
+    case DiskFailed::Operation::WriteLog:
+      return std::format("This member cannot write: {}", it.cause);
     case DiskFailed::Operation::SaveSnapshot:
-      return words("This member cannot save a snapshot: ", it.cause);
+      return std::format("This member cannot save a snapshot: {}", it.cause);
     case DiskFailed::Operation::StoreSnapshot:
-      return words("This member cannot store the leader's snapshot: ", it.cause);
+      return std::format("This member cannot store the leader's snapshot: {}", it.cause);
     case DiskFailed::Operation::RemoveSnapshot:
-      return words("This member cannot delete an old snapshot: ", it.cause);
+      return std::format("This member cannot delete an old snapshot: {}", it.cause);
   }
   return it.cause;
 }
 std::string say(const LogWritableAgain&) { return "This member can write its log again."; }
 std::string say(const ConnectionLost& it) {
-  return words("The connection to member ", it.member, " is lost: ", it.cause, ".");
+  return std::format("The connection to member {} is lost: {}.", it.member, it.cause);
 }
 std::string say(const ConnectionRestored& it) {
-  return words("The connection to member ", it.member, " is back.");
+  return std::format("The connection to member {} is back.", it.member);
 }
 std::string say(const DialFailed& it) {
-  return words("No member answers at ", it.address, ": ", it.cause, ".");
+  return std::format("No member answers at {}: {}.", it.address, it.cause);
 }
 std::string say(const StrangerDisconnected& it) {
-  return words("A connection from an unknown peer is closed: ", it.cause, ".");
+  return std::format("A connection from an unknown peer is closed: {}.", it.cause);
 }
 std::string say(const PeerRefused& it) {
-  return words("This member does not talk to ", it.address.empty() ? "a peer" : it.address, ": ",
-               it.cause, ".");
+  return std::format("This member does not talk to {}: {}.",
+                     it.address.empty() ? "a peer" : it.address, it.cause);
 }
 std::string say(const AcceptFailed& it) {
-  return words("This member cannot accept connections: ", it.cause, ". It keeps trying.");
+  return std::format("This member cannot accept connections: {}. It keeps trying.", it.cause);
 }
 std::string say(const StateDiverged& it) {
   using enum StateDiverged::Verdict;
   const std::string others =
-      it.members.size() > 1 ? "members " + listOf(it.members) : words("member ", it.member);
+      it.members.size() > 1 ? "members " + listOf(it.members) : std::format("member {}", it.member);
   const std::string difference =
-      words(it.isOfReplies ? "The replies of " : "The state of ",
-            it.verdict == OthersWrong ? others : "this member",
-            it.isOfReplies ? " differ from those of " : " differs from that of ",
-            it.verdict == NoMajority ? others : "a majority", " after entry ", it.index, ". ");
+      std::format("{}{}{}{} after entry {}. ", it.isOfReplies ? "The replies of " : "The state of ",
+                  it.verdict == OthersWrong ? others : "this member",
+                  it.isOfReplies ? " differ from those of " : " differs from that of ",
+                  it.verdict == NoMajority ? others : "a majority", it.index);
   if (it.isOfReplies || it.verdict == NoMajority) {
-    return words(difference, it.verdict == NoMajority ? "No majority agrees, so no" : "No",
-                 " member is stopped for that. The state machine must depend on its commands "
-                 "alone, and be the same on all members.");
+    return std::format(
+        "{}{} member is stopped for that. The state machine must depend on its commands alone, and "
+        "be the same on all members.",
+        difference, it.verdict == NoMajority ? "No majority agrees, so no" : "No");
   }
-  return words(difference, "Such a member serves no client, and steps down. Check that it runs ",
-               "the right program. Then remove it, and let it join with an empty directory (",
-               it.manual, ", \"Replace a member\"). Keep the old one: if the others run from ",
-               "earlier copies, it may have the last copy of acknowledged writes.");
+  return std::format(
+      "{}Such a member serves no client, and steps down. Check that it runs the right program. "
+      "Then remove it, and let it join with an empty directory ({}, \"Replace a member\"). Keep "
+      "the old one: if the others run from earlier copies, it may have the last copy of "
+      "acknowledged writes.",
+      difference, it.manual);
 }
 std::string say(const StatesAgree&) { return "No connected member differs from this one now."; }
 std::string say(const VersionRaised& it) {
-  return words("Version ", it.version, " is in force after entry ", it.index,
-               ". A program that does not support it can no longer be a member.");
+  return std::format(
+      "Version {} is in force after entry {}. A program that does not support it can no longer be "
+      "a member.",
+      it.version, it.index);
 }
 std::string say(const TimeSet& it) {
-  return words("After entry ", it.index, ", the cluster's time matches the clocks of a majority.");
+  return std::format("After entry {}, the cluster's time matches the clocks of a majority.",
+                     it.index);
 }
 std::string say(const MemberReplaced& it) {
-  return words("Member ", it.member, " replaces member ", it.former, " at ", it.address,
-               ", and began with an empty data directory. If nobody has emptied that, check its ",
-               "path and its volume before you restart another member.");
+  return std::format(
+      "Member {} replaces member {} at {}, and began with an empty data directory. If nobody has "
+      "emptied that, check its path and its volume before you restart another member.",
+      it.member, it.former, it.address);
 }
 std::string say(const StoreCopied& it) {
-  return words(it.path, " is a backup of what the state machine's store had before this member ",
-               "used it. If the cluster lacks that data, restore() it into a new directory and ",
-               "store. Otherwise delete the file.");
+  return std::format(
+      "{} is a backup of what the state machine's store had before this member used it. If the "
+      "cluster lacks that data, restore() it into a new directory and store. Otherwise delete the "
+      "file.",
+      it.path);
 }
 std::string say(const PriorityTransfer& it) {
-  return words("This member hands the lead to member ", it.to, ", whose priority of ", it.priority,
-               " is higher.");
+  return std::format("This member hands the lead to member {}, whose priority of {} is higher.",
+                     it.to, it.priority);
 }
 std::string say(const StoreNotCopied& it) {
-  return words("The state machine's store may be overwritten, and no copy can be kept. ", it.cause,
-               " Give the class hasData(), so that a store with data of its own is safe.");
+  return std::format(
+      "The state machine's store may be overwritten, and no copy can be kept. {} Give the class "
+      "hasData(), so that a store with data of its own is safe.",
+      it.cause);
 }
 std::string say(const FunctionIgnored& it) {
-  return words("The state machine has no public `", it.expected, "`, but something similar, which ",
-               "the runtime does not call. If it should, declare it that way.");
-}
-std::string say(const LeasesWithheld& it) {
-  return words("This member grants no leases while ", it.option,
-               " keeps a rollback open, so reads ",
-               "may still need a round trip. Remove that setting once the upgrade is final.");
+  return std::format(
+      "The state machine has no public `{}`, but something similar, which the runtime does not "
+      "call. If it should, declare it that way.",
+      it.expected);
 }
 std::string say(const AlarmRaised& it) { return it.cause; }
 std::string say(const AlarmCleared& it) { return std::string(labelOf(it.code).allClear); }
-std::string say(const EntrySkipped& it) {
-  return words("Entry ", it.index, " is of an unknown kind, and is skipped.");
-}
 
 }  // namespace
 

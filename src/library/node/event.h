@@ -128,11 +128,6 @@ struct StateDiverged {
 };
 // A divergence has ended: no connected member differs from this one.
 struct StatesAgree {};
-// This event is never emitted, because a member stops at an entry that it cannot read. The type
-// exists for source compatibility.
-struct EntrySkipped {
-  Index index = 0;  // the entry
-};
 // The cluster's version has risen. Do not roll back to a program that does not support it.
 struct VersionRaised {
   MachineVersion version = 1;  // the new version
@@ -187,24 +182,17 @@ struct PriorityTransfer {
   std::uint32_t priority = 0;  // its priority
 };
 
-// The member has lease reads, but grants no lease, since its held version keeps a rollback open.
-struct LeasesWithheld {
-  std::string option = {};  // the name of the option that holds the version
-};
-
 }  // namespace event
 
 // Any event. A later release may add types at the end, so give a visitor a default case.
-using Event =
-    std::variant<event::Started, event::Stopped, event::AwaitingAdmission,
-                 event::ConfigurationCommitted, event::LeaderElected, event::SnapshotSaved,
-                 event::SnapshotFetchStarted, event::SnapshotLoaded, event::DiskFailed,
-                 event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
-                 event::DialFailed, event::StrangerDisconnected, event::PeerRefused,
-                 event::AcceptFailed, event::StateDiverged, event::EntrySkipped, event::StatesAgree,
-                 event::VersionRaised, event::TimeSet, event::AlarmRaised, event::AlarmCleared,
-                 event::MemberReplaced, event::FunctionIgnored, event::StoreCopied,
-                 event::StoreNotCopied, event::PriorityTransfer, event::LeasesWithheld>;
+using Event = std::variant<
+    event::Started, event::Stopped, event::AwaitingAdmission, event::ConfigurationCommitted,
+    event::LeaderElected, event::SnapshotSaved, event::SnapshotFetchStarted, event::SnapshotLoaded,
+    event::DiskFailed, event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
+    event::DialFailed, event::StrangerDisconnected, event::PeerRefused, event::AcceptFailed,
+    event::StateDiverged, event::StatesAgree, event::VersionRaised, event::TimeSet,
+    event::AlarmRaised, event::AlarmCleared, event::MemberReplaced, event::FunctionIgnored,
+    event::StoreCopied, event::StoreNotCopied, event::PriorityTransfer>;
 
 // The event in English, as Options::log gets it.
 std::string sentenceOf(const Event& event);

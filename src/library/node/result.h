@@ -168,9 +168,6 @@ struct Error {
     // Alarm: this member leads, but its next entry has not reached a majority in 5 s. Check its
     // uplink and the followers' disks, or transfer leadership.
     CommitStalled,
-    // Alarm: the cluster does not admit this standby, because a member may run a release without
-    // standbys. Upgrade or start the member that the message names; the standby then joins.
-    StandbyRefused,
     // A local read found no state, because this member has not received its cluster's yet. Retry
     // later, or use read(), which waits for it.
     NoState,

@@ -23,10 +23,6 @@ struct ServiceSettings {
   std::function<bool()> hasWatchers = {};
   // The other valid password of a rotation. Empty if there is none.
   std::function<std::string()> secondPassword = [] { return std::string(); };
-  // Whether each release that knows Settings::maxVersion also knows leases.
-  bool maxVersionHasLeases = false;
-  // Each release that knows this version also knows standbys.
-  MachineVersion versionWithStandbys = UINT32_MAX;
   Budgets budgets = {};
   // Whether all commands stay in memory, for a StepListener that needs them.
   bool keepsWholeLog = false;

@@ -2,10 +2,8 @@
 #pragma once
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "machine/state_machine.h"
@@ -82,19 +80,14 @@ struct Settings {
   // The minimum of reserved disk space, unless the disk is tiny. With 0, the member reserves
   // nothing, and monitors neither its disk space nor its worker threads.
   std::uint64_t reserveBytes = std::uint64_t{4} << 20;
-  std::string metadata = {};                               // for MemberDetails
-  std::optional<MachineVersion> setsTimeFromVersion = {};  // see Options
-  std::vector<std::string> bootstrap = {};                 // see Options
-  // A node reads only `fingerprint` and `leaseReads` of these. The others stay for compatibility.
-  bool bootstrapsFromBackup = false;
-  std::uint64_t reservedEntryBytes = 0;
-  std::uint64_t fingerprint = 0;
-  bool (*isQuick)(std::string_view command) = nullptr;
-  std::function<bool()> hasWatchers = {};
-  bool leaseReads = false;
+  std::string metadata = {};  // for MemberDetails
 
-  std::uint32_t priority = 0;  // see Options
-  bool standby = false;        // see Options
+  // See Options.
+  std::vector<std::string> bootstrap = {};
+  std::uint64_t fingerprint = 0;
+  bool leaseReads = false;
+  std::uint32_t priority = 0;
+  bool standby = false;
 };
 
 }  // namespace raft::node

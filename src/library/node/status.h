@@ -43,16 +43,24 @@ enum class MemberHealth : std::uint8_t {
 };
 
 // One member of the cluster, as the reporting member sees it.
-struct MemberStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): a released order
+struct MemberStatus {
   ServerId id = 0;
   std::string address = {};
   bool isVoter = false;
   bool isConnected = false;  // to the reporting member; true for that member itself
-  Index matchIndex = 0;      // only a leader knows it
   // Whether it was heard within the last few election timeouts. A paused member stays connected
   // for longer.
   bool answers = false;
-  // Empty if the member does not answer, or its release sends no reports.
+  // Whether its digest differs from that of a majority. It then serves nobody, and steps down.
+  bool hasDiverged = false;
+  MemberHealth health = MemberHealth::Silent;
+  // Whether clients should use it: it is healthy, or has only a full disk while no majority is
+  // healthy.
+  bool isUsable = false;
+  // Whether it has joined with Options::standby, and was not promoted.
+  bool isStandby = false;
+  Index matchIndex = 0;  // only a leader knows it
+  // Empty if the member does not answer.
   std::optional<MemberReport> report = {};
   // How many committed entries it has not applied, as of its last report. Nothing if that is
   // unknown: there is no leader, or the member does not answer.
@@ -61,20 +69,12 @@ struct MemberStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): a re
   std::optional<MachineVersion> knownVersion = {};
   // `knownVersion`, capped by its Options::maxVersion. Empty while it is not connected.
   std::optional<MachineVersion> allowedVersion = {};
-  // Whether its digest differs from that of a majority. It then serves nobody, and steps down.
-  bool hasDiverged = false;
   // Its latest details, even if it is silent now. Null if none have arrived since the reporting
-  // member started, or its release sends none.
+  // member started.
   std::shared_ptr<const MemberDetails> details = {};
   Error::Code problemCode = Error::Code::Other;  // valid if the report has a problem
   // The round-trip time to it: the least of three measurements. Empty unless it answers.
   std::optional<Duration> roundTrip = {};
-  MemberHealth health = MemberHealth::Silent;
-  // Whether clients should use it: it is healthy, or has only a full disk while no majority is
-  // healthy.
-  bool isUsable = false;
-  // Whether it has joined with Options::standby, and was not promoted.
-  bool isStandby = false;
   // Its Options::priority, as last heard.
   std::uint32_t priority = 0;
   // Its state and its disk have all that was committed this long ago. The bound is renewed twice in
@@ -104,7 +104,7 @@ struct Alarm {
 };
 
 // A member's view of itself and its cluster, from Replica::status().
-struct Status {     // NOLINT(clang-analyzer-optin.performance.Padding): new members go last
+struct Status {
   ServerId id = 0;  // 0: no cluster has admitted it yet
   RoleName role = RoleName::Follower;
   Term term = 0;
@@ -113,6 +113,9 @@ struct Status {     // NOLINT(clang-analyzer-optin.performance.Padding): new mem
   Index lastApplied = 0;
   Index snapshotIndex = 0;
   std::vector<MemberStatus> members = {};
+  // Whether transfer() has chosen the leader although a voter has a higher priority. That lasts
+  // until the next transfer or election.
+  bool isPriorityOverruled = false;
   bool isStopped = false;
   // A sentence for an operator: why the member has stopped, cannot write, differs from another
   // member, or has no leader. Otherwise it is the oldest alarm that is not a warning, or empty.
@@ -136,9 +139,6 @@ struct Status {     // NOLINT(clang-analyzer-optin.performance.Padding): new mem
   // its lease has confirmed (Options::leaseReads), and those that had to wait for a quorum.
   std::uint64_t readsByLease = 0;
   std::uint64_t readsByQuorum = 0;
-  // Whether transfer() has chosen the leader although a voter has a higher priority. That lasts
-  // until the next transfer or election.
-  bool isPriorityOverruled = false;
 };
 
 // A point in a cluster's history, from Replica::position(). It is valid at every member.

@@ -1,7 +1,7 @@
-// Helpers for the text of errors and log messages.
+// The words that several parts of the node use in errors and log messages.
 #pragma once
 #include <chrono>
-#include <concepts>
+#include <format>
 #include <string>
 #include <string_view>
 
@@ -12,28 +12,14 @@
 
 namespace raft::node {
 
-inline void appendTo(std::string& out, std::string_view text) { out += text; }
-void appendTo(std::string& out, std::integral auto number) { out += std::to_string(number); }
-template <class Tag, class Rep>
-void appendTo(std::string& out, Number<Tag, Rep> number) {
-  out += std::to_string(number.value);
-}
-
-// Concatenates texts and numbers.
-std::string words(const auto&... parts) {
-  std::string out;
-  (appendTo(out, parts), ...);
-  return out;
-}
-
 // In its largest unit that gives at least 2, rounded: "45 s", "8 h".
 inline std::string spanText(Duration span) {
   using namespace std::chrono;
-  if (span >= days(2)) return words(round<days>(span).count(), " days");
-  if (span >= hours(2)) return words(round<hours>(span).count(), " h");
-  if (span >= minutes(2)) return words(round<minutes>(span).count(), " min");
-  if (span >= seconds(2)) return words(round<seconds>(span).count(), " s");
-  return words(round<milliseconds>(span).count(), " ms");
+  if (span >= days(2)) return std::format("{} days", round<days>(span).count());
+  if (span >= hours(2)) return std::format("{} h", round<hours>(span).count());
+  if (span >= minutes(2)) return std::format("{} min", round<minutes>(span).count());
+  if (span >= seconds(2)) return std::format("{} s", round<seconds>(span).count());
+  return std::format("{} ms", round<milliseconds>(span).count());
 }
 
 // Why a call fails or a member has a problem. The code and the sentence become part of an Error.
@@ -43,37 +29,43 @@ struct Reason {
 };
 
 inline std::string howToReplace(const OptionNames& names) {
-  return words("If this lasts, remove the member from the cluster at another member, and let it ",
-               "join with an empty data directory (", names.manual, ", \"Replace a member\").");
+  return std::format(
+      "If this lasts, remove the member from the cluster at another member, and let it join with "
+      "an empty data directory ({}, \"Replace a member\").",
+      names.manual);
 }
 
 inline std::string howToResolveSecondFounding(const OptionNames& names) {
-  return words(howToReplace(names),
-               " But if this directory has the right data, stop the other members, ", "and run ",
-               names.recover, " on it.");
+  return std::format(
+      "{} But if this directory has the right data, stop the other members, and run {} on it.",
+      howToReplace(names), names.recover);
 }
 
 inline std::string howToUseCopy(const OptionNames& names) {
-  return words("Run the member with its latest data directory, or replace it with an empty one (",
-               names.manual, ", \"Replace a member\"). But keep this directory: if another ",
-               "member was restored or reverted, it may have the last copy of some writes. ",
-               "To make a cluster of it, run ", names.recover, " on it.");
+  return std::format(
+      "Run the member with its latest data directory, or replace it with an empty one ({}, "
+      "\"Replace a member\"). But keep this directory: if another member was restored or reverted, "
+      "it may have the last copy of some writes. To make a cluster of it, run {} on it.",
+      names.manual, names.recover);
 }
 
 inline std::string needsVersion(std::string_view what, MachineVersion needed,
                                 MachineVersion known) {
-  return words(what, " has version ", needed, ", and this program supports only version ", known,
-               known == MachineVersion{1} ? "" : " and lower",
-               ". Upgrade to a release that supports version ", needed, ".");
+  return std::format(
+      "{} has version {}, and this program supports only version {}{}. Upgrade to a release that "
+      "supports version {}.",
+      what, needed, known, known == MachineVersion{1} ? "" : " and lower", needed);
 }
 
 // `needed` is 0 for an entry of an unknown kind.
 inline std::string cannotApply(Index entry, MachineVersion needed, MachineVersion known) {
   if (needed != MachineVersion{0}) {
-    return needsVersion(words("From entry ", entry, " on, the cluster"), needed, known);
+    return needsVersion(std::format("From entry {} on, the cluster", entry), needed, known);
   }
-  return words("Entry ", entry, " is of a kind that this release does not support. Upgrade to the ",
-               "release of the member that wrote it.");
+  return std::format(
+      "Entry {} is of a kind that this release does not support. Upgrade to the release of the "
+      "member that wrote it.",
+      entry);
 }
 
 inline wal::Error corruptState() {
@@ -99,11 +91,7 @@ inline Reason withRemedy(const Error& error, const OptionNames& names) {
   if (error.code == Error::Code::SnapshotRefused || error.code == Error::Code::NeedsUpgrade) {
     return {error.code, error.message};
   }
-  return {error.code, words(error.message, " ", howToReplace(names))};
-}
-
-inline std::string lacksStandbys(const std::string& address) {
-  return words("the member at ", address, " runs a release without standbys. Upgrade it");
+  return {error.code, std::format("{} {}", error.message, howToReplace(names))};
 }
 
 }  // namespace raft::node

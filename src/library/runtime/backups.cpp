@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <format>
 #include <system_error>
 #include <utility>
 
@@ -132,9 +133,11 @@ class Backups::Job {
     if (counter.isCorrupt || sink.isCorrupt) return noBackup(node::corruptState());
     if (!written) return noBackup(written.error());
     if (size == header_.size) return {};
-    return noBackup(Error::Code::Other,
-                    node::words("The object that freeze() returns has saved ", header_.size,
-                                " bytes, and then ", size, ". It must not change."));
+    return noBackup(
+        Error::Code::Other,
+        std::format(
+            "The object that freeze() returns has saved {} bytes, and then {}. It must not change.",
+            header_.size, size));
   }
 
   const std::string path_;
@@ -153,8 +156,9 @@ Backups::Backups(const void* owner, std::function<void()> wake)
 void Backups::begin(machine::Machine& machine, std::uint64_t cluster, const std::string& path,
                     Time deadline, const node::Callback<>& done) {
   if (jobs_.size() >= maxBackups) {
-    return done(noBackup(Error::Code::Overloaded, node::words("This member writes ", maxBackups,
-                                                              " backups already. Try later.")));
+    return done(
+        noBackup(Error::Code::Overloaded,
+                 std::format("This member writes {} backups already. Try later.", maxBackups)));
   }
   const auto now =
       std::chrono::floor<std::chrono::milliseconds>(sinceEpochOf<std::chrono::system_clock>());
@@ -187,7 +191,7 @@ Result<> Backups::startWorker() {
     worker_ = std::move(worker);
     return {};
   } catch (const std::system_error& error) {
-    return noBackup(Error::Code::Overloaded, node::words(error.what(), "."));
+    return noBackup(Error::Code::Overloaded, std::format("{}.", error.what()));
   }
 }
 

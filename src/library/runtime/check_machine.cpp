@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
+#include <format>
 #include <iostream>
 #include <optional>
 #include <stdexcept>
@@ -14,13 +15,10 @@
 #include <vector>
 
 #include "machine/replicated.h"
-#include "node/words.h"
 #include "runtime/callback_sink.h"
 
 namespace raft::runtime::machine_check {
 namespace {
-
-using node::words;
 
 constexpr std::uint64_t entries = 200;
 constexpr std::uint64_t maxCommandsPerEntry = 3;
@@ -118,16 +116,16 @@ class Subject {
       for (const Step& step : history[applied_].steps) {
         const std::string reply = apply(step);
         if (reply == step.reply) continue;
-        throw std::runtime_error(
-            words("at entry ", applied_ + 1, ", ", machine::quote(step.command), " gets the reply ",
-                  machine::quote(reply), " instead of ", machine::quote(step.reply)));
+        throw std::runtime_error(std::format("at entry {}, {} gets the reply {} instead of {}",
+                                             applied_ + 1, machine::quote(step.command),
+                                             machine::quote(reply), machine::quote(step.reply)));
       }
     }
   }
   void commitAndCompare(const History& history) {
     commit();
     if (applied_ != 0 && machine_->digest() != history[applied_ - 1].digest)
-      throw std::runtime_error(words("after entry ", applied_, ", digest() differs"));
+      throw std::runtime_error(std::format("after entry {}, digest() differs", applied_));
   }
   // With a commit after each entry, as in the recording.
   void followUpTo(const History& history, std::uint64_t last) {
@@ -147,9 +145,10 @@ class Subject {
     const Mark mark = machine_->storedMark();
     applied_ = mark.index.value;
     if (mark != markAt(applied_) || applied_ > committed_ || applied_ < synced_) {
-      throw std::runtime_error(words("after a commit at entry ", committed_,
-                                     synced_ == 0 ? "" : words(" and a sync at ", synced_),
-                                     ", storedMark() gives ", machine::quote(mark.bytes())));
+      throw std::runtime_error(
+          std::format("after a commit at entry {}{}, storedMark() gives {}", committed_,
+                      synced_ == 0 ? "" : std::format(" and a sync at {}", synced_),
+                      machine::quote(mark.bytes())));
     }
     committed_ = applied_;
   }
@@ -271,8 +270,9 @@ class Trials {
       if (isHalfway && source.machine().readsInNoexcept()) continue;
       saved.breaksHalfway = isHalfway;
       if (leaves(false) || leaves(true)) continue;
-      throw std::runtime_error(words("a load that ends ", isHalfway ? "halfway" : "before commit()",
-                                     " leaves neither the old state nor the new one"));
+      throw std::runtime_error(
+          std::format("a load that ends {} leaves neither the old state nor the new one",
+                      isHalfway ? "halfway" : "before commit()"));
     }
   }
   // Commands may delete all data again, and a class may look only in its constructor.
@@ -387,8 +387,8 @@ raft::Result<> raft::runtime::checkMachine(const MakeMachineIn& make, const Next
     try {
       (trials.*rule.trial)();
     } catch (const std::exception& exception) {
-      return notDone(node::words("Broken rule: ", rule.sentence, ". With seed ", seed, ", ",
-                                 exception.what(), "."));
+      return notDone(
+          std::format("Broken rule: {}. With seed {}, {}.", rule.sentence, seed, exception.what()));
     }
   }
   return {};

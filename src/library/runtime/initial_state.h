@@ -3,13 +3,13 @@
 // The log would be applied to that state a second time, at all members alike. So the first start
 // notes a hash of the new object, in the name of an empty file, and later ones compare.
 #pragma once
+#include <format>
 #include <string>
 #include <tuple>
 #include <vector>
 
 #include "node/directory/directory.h"
 #include "node/state/snapshot_stream.h"
-#include "node/words.h"
 
 namespace raft::runtime {
 
@@ -17,7 +17,8 @@ class InitialState {
  public:
   // Requires a new machine.
   explicit InitialState(const machine::Machine& machine)
-      : prefix_(node::words(node::fileName(node::FileKind::Initial), machine.knownVersion(), "-")) {
+      : prefix_(
+            std::format("{}{}-", node::fileName(node::FileKind::Initial), machine.knownVersion())) {
     if (machine.keepsState()) return;
     try {
       const std::optional<std::uint64_t> digest = machine.digest();

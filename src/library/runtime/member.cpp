@@ -396,4 +396,8 @@ Result<std::shared_ptr<Member>> openWithService(const Options& options,
   }
 }
 
+Result<std::shared_ptr<Member>> Member::open(const Options& options, const MakeMachine& make) {
+  return openWithService(options, make, nullptr);
+}
+
 }  // namespace raft::runtime

@@ -37,7 +37,6 @@ inline node::Settings settingsOf(const Options& options) {
           .names = options.names,
           .maxVersion = options.maxVersion,
           .metadata = options.metadata,
-          .setsTimeFromVersion = options.setsTimeFromVersion,
           .bootstrap = options.bootstrap,
           .fingerprint = options.fingerprint,
           .leaseReads = options.leaseReads,

@@ -95,8 +95,7 @@ struct Options {
   // The names that errors and events use for these options, such as your program's flags.
   node::OptionNames names = {};
   // Caps the cluster's version while it is set on any member, so that every member can roll back to
-  // a program of that version. It never lowers the version. Below the class's own version, it also
-  // keeps standbys out.
+  // a program of that version. It never lowers the version.
   std::optional<MachineVersion> maxVersion = {};
   // Runs on the event loop when this member gains or loses leadership, possibly before open()
   // returns. Gains and losses alternate: re-election is a loss and a gain, and any shutdown is a
@@ -110,10 +109,6 @@ struct Options {
   // Up to 1,024 bytes about this member, such as its address for clients. Every member's status()
   // shows them in MemberStatus::details.
   std::string metadata = {};
-  // The first version of your class whose programs all support setTime(). An older program would
-  // stop at that call's log entry. So setTime() fails while `maxVersion` keeps a rollback open,
-  // unless `maxVersion` is at least this version.
-  std::optional<MachineVersion> setsTimeFromVersion = {};
   // The addresses of all intended members, identical on each and for every start. Use it instead of
   // `cluster` and `join`. An empty member creates a cluster only after all listed members have
   // answered that they are empty. Otherwise it joins, and replaces any lost member at its address.
@@ -124,7 +119,6 @@ struct Options {
   // Lets the leader confirm reads by a lease, which saves a round trip. Set it on all members.
   // Reads stay linearizable only if the clocks' rates differ by at most 10 %: a paused virtual
   // machine can stop its clock. The failover after a crash takes `electionTimeout` longer.
-  // A member with `maxVersion` grants no lease.
   bool leaseReads = false;
   // A leader hands over to a voter with a higher priority, once that is healthy and has caught up.
   // Any voter can still win an election. A transfer() overrules priorities until the next one, or
@@ -132,7 +126,7 @@ struct Options {
   std::uint32_t priority = 0;
   // Joins as a standby: a member that has all data and serves all calls, but never votes. It counts
   // only while the data directory is empty; afterwards, only promote() changes the role. It cannot
-  // be combined with `cluster`. All members then need release 0.17.0 or later.
+  // be combined with `cluster`.
   bool standby = false;
 };
 

@@ -94,7 +94,7 @@ class Replica {
   // already includes it. A nonzero `stopBefore` also accepts an intact snapshot or store whose log
   // is corrupt or missing.
   static Result<> recover(const std::string& folder, std::function<M()> make, Index stopBefore) {
-    return runtime::Member::recover(folder, machineFrom(make), stopBefore);
+    return recover(RecoverOptions{.stopBefore = stopBefore}, folder, std::move(make));
   }
   static Result<> recover(const std::string& folder, std::function<M()> make) {
     return recover(folder, std::move(make), 0);
@@ -105,7 +105,7 @@ class Replica {
   // Recovers in the same way, with RecoverOptions.
   static Result<> recover(const RecoverOptions& options, const std::string& folder,
                           std::function<M()> make) {
-    return runtime::Member::recoverWith(options, folder, machineFrom(make));
+    return runtime::Member::recover(options, folder, machineFrom(make));
   }
   static Result<> recover(const RecoverOptions& options, const std::string& folder) {
     return recover(options, folder, [] { return M(); });
@@ -234,7 +234,7 @@ class Replica {
   }
 
   // Resets the cluster's time to a majority's clocks, if it is ahead of them. Nothing else lowers
-  // Context::time. All members then need release 0.13.0 or later; see Options::setsTimeFromVersion.
+  // Context::time.
   Result<> setTime(TimeLimit timeout = {}) {
     return wait<void>(timeout, [&](auto done) { member_->setTime(std::move(done), timeout); });
   }

@@ -2,6 +2,7 @@
 
 #include <cstdio>
 #include <filesystem>
+#include <format>
 #include <utility>
 #include <vector>
 
@@ -55,7 +56,7 @@ Result<std::uint64_t> changeFolder(wal::Folder& folder, node::Marker work, const
     const auto file = node::readRosterFile(folder).value_or(std::nullopt);
     if ((!file || file->marker != work) && node::isUnchanged(folder, before))
       return notDone(code, why.contains(unchanged) ? why : why + unchanged);
-    return unknown(code, node::words(why, " Run ", call, " again."));
+    return unknown(code, std::format("{} Run {} again.", why, call));
   };
   try {
     const wal::Result<std::uint64_t> cluster = change();
@@ -175,8 +176,9 @@ Result<std::unique_ptr<PosixFolder>> openSurvivor(const std::string& path) {
   }
   // The new files are for their owner alone, so the member could not read those of another user.
   if (const uid_t owner = ownerOf(**folder); owner != ::geteuid()) {
-    return notDone(FolderUnusable, node::words(path, " belongs to user ", owner,
-                                               ". Run this as that user, or chown it."));
+    return notDone(
+        FolderUnusable,
+        std::format("{} belongs to user {}. Run this as that user, or chown it.", path, owner));
   }
   return PosixFolder::open(path);
 }
@@ -190,7 +192,7 @@ Result<node::Survivor> loadSurvivor(wal::Folder& folder, machine::Machine& machi
   } catch (const machine::MachineException& exception) {
     if (exception.entry == Index{0}) throw;
     return notDone(Error::Code::Exception,
-                   node::words(folder.pathOf(""), " was not recovered. ", exception.what(), ". ",
+                   std::format("{} was not recovered. {}. {}", folder.pathOf(""), exception.what(),
                                node::howToStopBefore(exception.entry, names)));
   }
 }
@@ -214,16 +216,8 @@ Result<> Member::restore(const Options& options, const std::string& path, const 
   return withNewMachine(make, path + " was not restored.", rescue);
 }
 
-Result<> Member::recover(const std::string& folder, const MakeMachine& make) {
-  return recover(folder, make, 0);
-}
-
-Result<> Member::recover(const std::string& folder, const MakeMachine& make, Index stopBefore) {
-  return recoverWith({.stopBefore = stopBefore}, folder, make);
-}
-
-Result<> Member::recoverWith(const RecoverOptions& options, const std::string& folder,
-                             const MakeMachine& make) {
+Result<> Member::recover(const RecoverOptions& options, const std::string& folder,
+                         const MakeMachine& make) {
   return withNewMachine(make, folder + " was not recovered.", [&](const node::GetMachine& machine) {
     return recoverFolder(folder, machine, options);
   });

@@ -1,8 +1,8 @@
 // A cache keeps the rules of docs/server/memory.md. Database 1 has pages, and database 2 sessions.
 // Database 0 has little data, so an OOM there fails the run, as any unexpected error does.
 #include <array>
+#include <format>
 
-#include "node/words.h"
 #include "simulator/workload.h"
 
 namespace raft::simulator {
@@ -53,7 +53,7 @@ class Cache final : public Workload {
  public:
   // The held lock is the oldest key, and has the nearest deadline.
   explicit Cache(World& world) : world_(world), kind_(world.timeline.oneOf(cacheKinds)) {
-    world.timeline.note(node::words("the cache has ", kind_.policy, ", and pages ", pageMode()));
+    world.timeline.note(std::format("the cache has {}, and pages {}", kind_.policy, pageMode()));
     world.insist({{"SET", "lock:held", "owner", "EX", "900000"}});
     world.insist({{"EVAL", fillScript, "0", pageMode()}});
     world.insist({{"CONFIG", "SET", "maxmemory", std::to_string(cacheLimit), "maxmemory-databases",

@@ -1,9 +1,9 @@
 #include "simulator/client.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
-#include "node/words.h"
 #include "redis/protocol/reply.h"
 #include "redis/protocol/words.h"
 #include "simulator/world.h"
@@ -209,15 +209,15 @@ void Client::scheduleStep() {
 
 bool Client::expect(bool fits, const RespReply& reply) const {
   if (fits) return true;
-  world_.timeline.fail(node::words(name, " at m", server_ + 1, " gets a reply to ", command_,
-                                   " that does not fit: ", textOf(reply)));
+  world_.timeline.fail(std::format("{} at m{} gets a reply to {} that does not fit: {}", name,
+                                   server_ + 1, command_, textOf(reply)));
   return false;
 }
 
 std::string Client::whyBusy() const {
   if (!isCalling()) return {};
-  return node::words(name, " at m", server_ + 1, " has no reply to its ", command_, " of ",
-                     answer_.call.begin / 1ms, " ms");
+  return std::format("{} at m{} has no reply to its {} of {} ms", name, server_ + 1, command_,
+                     answer_.call.begin / 1ms);
 }
 
 }  // namespace raft::simulator

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <format>
 #include <set>
 #include <utility>
 
@@ -162,7 +163,7 @@ void Process::checkSessions() const {
     if (session->isClosed() ||
         session->user() == store()->data().users.findEnabled(session->userId()))
       continue;
-    timeline_.fail(node::words(simulated_.name(), " keeps outdated rights for client ", id));
+    timeline_.fail(std::format("{} keeps outdated rights for client {}", simulated_.name(), id));
   }
 }
 

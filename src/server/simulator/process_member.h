@@ -41,6 +41,15 @@ class ProcessMember final : public runtime::Member {
     };
     calls.submit(runtime::Effect::Reads, std::move(begin), std::move(done));
   }
+  void readForBackup(Reader reader, Callback<> done, TimeLimit timeout) override {
+    read(std::move(reader), std::move(done), timeout);
+  }
+  void readLocal(Reader reader, const ReadBounds&, Callback<> done, TimeLimit timeout) override {
+    read(std::move(reader), std::move(done), timeout);  // which is within all bounds
+  }
+  void promote(ServerId id, Callback<> done, TimeLimit timeout) override {
+    change(&node::Node::promote, std::move(done), timeout, id);
+  }
   void add(std::string address, Callback<ServerId> done, TimeLimit timeout) override {
     change(&node::Node::add, std::move(done), timeout, std::move(address));
   }
@@ -63,6 +72,10 @@ class ProcessMember final : public runtime::Member {
     simulated_.wake();
   }
   bool ownsThisThread() const override { return true; }
+  bool withdrawLastCall() override { return calls.withdrawLast(); }
+  void setPassword(const std::string& password) override { simulated_.password = password; }
+  void backup(const std::string&, Callback<> done, TimeLimit) override { done(lacksFiles()); }
+  void reloadTls(Callback<> done, TimeLimit) override { done(lacksFiles()); }
 
   runtime::CallQueue calls;
   runtime::StatusBoard board;
@@ -72,6 +85,8 @@ class ProcessMember final : public runtime::Member {
   Time lastFailedProposal = {};
 
  private:
+  static Result<> lacksFiles() { return notDone("A simulated member has no such files."); }
+
   Time deadlineAfter(TimeLimit timeout) const {
     return simulated_.ownTime(timeline_.now() + timeout.valueOr(timeout_));
   }

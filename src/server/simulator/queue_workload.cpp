@@ -1,9 +1,9 @@
 // No job is lost, duplicated or out of order, beyond what docs/server/queues.md allows.
 #include <algorithm>
+#include <format>
 #include <map>
 #include <set>
 
-#include "node/words.h"
 #include "simulator/queue_kinds.h"
 #include "simulator/workload.h"
 #include "torment/messaging/queue_judge.h"
@@ -67,7 +67,7 @@ class Queue final : public Workload {
     world_.timeline.counters["jobs lost with their reply"] += verdict.lostWithReplies;
     if (!verdict.mistake) return;
     world_.timeline.note(
-        node::words("the calls", redelivers_ ? ", with redelivery" : "", ":\n", linesOf(history_)));
+        std::format("the calls{}:\n{}", redelivers_ ? ", with redelivery" : "", linesOf(history_)));
     world_.timeline.fail(*verdict.mistake);
   }
 
@@ -81,8 +81,8 @@ class Queue final : public Workload {
 
   void consume(Client& client) {
     const auto millis = static_cast<int>(100 + world_.timeline.random.below(900));
-    Words command = filled(world_.anyOf(kind_.pops), "SECONDS", node::words("0.", millis));
-    command = filled(command, "MILLIS", node::words(millis));
+    Words command = filled(world_.anyOf(kind_.pops), "SECONDS", std::format("0.{}", millis));
+    command = filled(command, "MILLIS", std::format("{}", millis));
     client.call({command}, [this, &client, millis](const Answer& answer) {
       history_.pops.push_back({.call = answer.call, .timeout = millis * 1ms});
       onPop(client, history_.pops.size() - 1, answer);

@@ -1,6 +1,7 @@
 #include "simulator/run.h"
 
-#include "node/words.h"
+#include <format>
+
 #include "simulator/workload.h"
 
 namespace raft::simulator {
@@ -40,7 +41,7 @@ Workloads drawCacheWorkloads(World& world) {
 }
 
 void administer(World& world, const char* verb, const char* counter) {
-  world.timeline.note(node::words("the operator sends RAFT ", verb));
+  world.timeline.note(std::format("the operator sends RAFT {}", verb));
   Client& client = world.newClient();
   const SimulatedServer& server = world.timeline.oneOf(world.servers);
   if (!server.member.isEstablished()) return;  // a snapshot would wait for its admission
@@ -100,7 +101,7 @@ void demandWholeBudgets(World& world) {
   for (Client& client : world.clients) client.leave(Departure::Close);
   awaitServers(world, [](const SimulatedServer& server) -> std::string {
     for (const auto& [name, count] : server.process->holdings()) {
-      if (count != 0) return node::words("has no client, but ", count, " ", name);
+      if (count != 0) return std::format("has no client, but {} {}", count, name);
     }
     return {};
   });

@@ -1,8 +1,8 @@
 // Readers that follow a stream with XREAD BLOCK see each entry once, and in order.
 #include <algorithm>
 #include <array>
+#include <format>
 
-#include "node/words.h"
 #include "simulator/workload.h"
 
 namespace raft::simulator {
@@ -45,7 +45,7 @@ class FollowedStream final : public Workload {
 
   void follow(Client& client, Words& seen) {
     const auto millis = static_cast<int>(100 + world_.timeline.random.below(400));
-    const Words command = {"XREAD",   "BLOCK", node::words(millis),
+    const Words command = {"XREAD",   "BLOCK", std::format("{}", millis),
                            "STREAMS", "feed",  seen.empty() ? "0" : seen.back()};
     const bool isBehind = seen.size() < acknowledged_.size();
     client.call({command}, [this, &client, &seen, millis, isBehind](const Answer& answer) {

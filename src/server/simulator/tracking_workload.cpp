@@ -1,6 +1,7 @@
 // Clients cache counters that only rise. After each reply, a cache must be as new as all that was
 // acknowledged before the request. At the end, it must be current without any request.
 #include <deque>
+#include <format>
 #include <map>
 
 #include "redis/protocol/words.h"
@@ -107,7 +108,7 @@ class Tracking final : public Workload {
   static std::string whyStale(const Cache& cache, const Counters& least) {
     for (const auto& [key, value] : least) {
       if (cache.isOn() && cache.values.contains(key) && cache.values.at(key) < value)
-        return node::words(cache.client.name, " keeps a stale ", key, " with ", cache.mode);
+        return std::format("{} keeps a stale {} with {}", cache.client.name, key, cache.mode);
     }
     return {};
   }

@@ -1,8 +1,7 @@
 #include "simulator/user_judge.h"
 
 #include <algorithm>
-
-#include "node/words.h"
+#include <format>
 
 namespace raft::simulator {
 namespace {
@@ -53,10 +52,10 @@ bool mustPass(const UserHistory& history, const UserAttempt& attempt) {
 std::optional<std::string> judgeUser(const UserHistory& history) {
   for (const UserAttempt& attempt : history.attempts) {
     if (attempt.isDenied ? mustPass(history, attempt) : mustBeDenied(history, attempt)) {
-      return node::words(
-          attempt.what,
+      return std::format(
+          "{}{}{}, after a login {}", attempt.what,
           attempt.isDenied ? " is denied despite its rights " : " passes without a right ",
-          whereAndWhen(attempt.call), ", after a login ", whereAndWhen(attempt.login));
+          whereAndWhen(attempt.call), whereAndWhen(attempt.login));
     }
   }
   return std::nullopt;

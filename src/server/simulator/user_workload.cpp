@@ -1,10 +1,10 @@
 // A user can do what the admin has granted, and nothing that the admin has revoked.
 #include <algorithm>
 #include <deque>
+#include <format>
 #include <map>
 #include <set>
 
-#include "node/words.h"
 #include "simulator/user_rights.h"
 #include "simulator/workload.h"
 
@@ -57,7 +57,7 @@ class UserWorkload final : public Workload {
       const std::size_t server = each->index();
       judgeWritesAt(server);
       if (listAt(server, {"ACL", "LIST"}) != users)
-        world_.timeline.fail(node::words("m", server + 1, " lists other users after a restart"));
+        world_.timeline.fail(std::format("m{} lists other users after a restart", server + 1));
     }
     judgeElements();
     if (hasLogouts_ && world_.timeline.oneIn(3)) judgeDefaultOff();
@@ -286,7 +286,7 @@ class UserWorkload final : public Workload {
     for (const SimulatedServer& server : world_.servers) {
       for (const auto& [name, bytes] : server.member.folder.files()) {
         if (bytes.contains("sesame"))
-          world_.timeline.fail(node::words(server.member.name(), " has a password in ", name));
+          world_.timeline.fail(std::format("{} has a password in {}", server.member.name(), name));
       }
     }
   }
@@ -323,9 +323,9 @@ class UserWorkload final : public Workload {
       text += world_.insist({{"SELECT", database}, {"GET", "team:text"}}, server).reply.text;
     for (const auto& [value, isWritten] : isWritten_) {
       if (text.contains(value) == isWritten) continue;
-      world_.timeline.fail(node::words("m", server + 1,
+      world_.timeline.fail(std::format("m{}{} write {}", server + 1,
                                        isWritten ? " lacks the acknowledged" : " has the refused",
-                                       " write ", value));
+                                       value));
     }
   }
 
@@ -335,8 +335,8 @@ class UserWorkload final : public Workload {
       pushed_.erase(value);
     for (const std::string& value : popped_) pushed_.erase(value);
     if (pushed_.size() <= unknownPops_) return;
-    world_.timeline.fail(node::words("the user's list has lost ", pushed_.size(),
-                                     " elements, with ", unknownPops_, " unknown pops"));
+    world_.timeline.fail(std::format("the user's list has lost {} elements, with {} unknown pops",
+                                     pushed_.size(), unknownPops_));
   }
 
   void restartWithAdminPasswords(const Words& passwords) {

@@ -1,8 +1,7 @@
 #include "simulator/world.h"
 
+#include <format>
 #include <utility>
-
-#include "node/words.h"
 
 namespace raft::simulator {
 namespace {
@@ -72,9 +71,9 @@ World::World(std::uint64_t seed)
       swarm(cluster, seed, node::simulator::Profile::Server),
       settings(drawServerSettings(Random::stream(seed, 3, 0), swarm)),
       path(drawPath(Random::stream(seed, 4, 0))) {
-  timeline.note(node::words("--timeout ", settings.member.timeout / 1ms, "ms --max-clients ",
-                            settings.maxClients, " --max-reply ", settings.limits.replyBytes,
-                            ". The judges call m1 A, m2 B, and so on."));
+  timeline.note(std::format(
+      "--timeout {}ms --max-clients {} --max-reply {}. The judges call m1 A, m2 B, and so on.",
+      settings.member.timeout / 1ms, settings.maxClients, settings.limits.replyBytes));
   for (SimulatedMember& member : cluster.members) servers.emplace_back(cluster, member, settings);
   cluster.onNewMember = [this, equip = cluster.onNewMember](SimulatedMember& member) {
     equip(member);
@@ -125,7 +124,7 @@ Answer World::insist(const Commands& commands, std::optional<std::size_t> server
       timeline.fail(client.whyBusy());
     client.leave(Departure::Close);
     if (last.call.isDone()) return {};
-    return node::words(commands.back().front(), " fails ", whereAndWhen(last.call), ": ",
+    return std::format("{} fails {}: {}", commands.back().front(), whereAndWhen(last.call),
                        last.reply.text);
   });
   return last;

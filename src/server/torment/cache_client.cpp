@@ -1,8 +1,7 @@
 #include "torment/cache_client.h"
 
 #include <algorithm>
-
-#include <fmt/format.h>
+#include <format>
 
 #include "raft/random.h"
 #include "text/text.h"
@@ -25,7 +24,7 @@ constexpr std::uint64_t keysPerRound = 40;
 constexpr std::uint64_t keyOverheadBytes = 96;  // as in redis/limits.h
 
 // All keys have one size, and each value is its key in reverse.
-std::string keyAt(std::uint64_t number) { return fmt::format("c{:09x}", number); }
+std::string keyAt(std::uint64_t number) { return std::format("c{:09x}", number); }
 std::string valueOf(const std::string& key) { return {key.rbegin(), key.rend()}; }
 
 class Client {

@@ -1,8 +1,7 @@
 #include "torment/chart.h"
 
 #include <algorithm>
-
-#include <fmt/format.h>
+#include <format>
 
 #include "text/text.h"
 #include "torment/chart_picture.h"
@@ -72,7 +71,7 @@ std::string verdictSection(const Chart& chart) {
   std::string notes;
   for (const std::string& note : chart.notes) notes += "<li>" + chartText(note) + "</li>\n";
   const ChartOutcome outcome = chartOutcomeOf(chart);
-  return fmt::format("<section class=\"{}\">\n<h2>{}{}</h2>\n<p>{}</p>\n{}</section>\n",
+  return std::format("<section class=\"{}\">\n<h2>{}{}</h2>\n<p>{}</p>\n{}</section>\n",
                      outcome.style, outcome.sign, outcome.word, chartText(chart.verdict),
                      notes.empty() ? "" : "<ul>\n" + notes + "</ul>\n");
 }
@@ -89,7 +88,7 @@ std::string tableSection(const std::string& title, const std::vector<std::string
 std::string faultSection(const Chart& chart) {
   std::string rows;
   for (const Chart::Fault& fault : chart.faults) {
-    rows += fmt::format("<tr><td>{}</td><td>{}</td><td>{}</td><td>{}</td></tr>\n",
+    rows += std::format("<tr><td>{}</td><td>{}</td><td>{}</td><td>{}</td></tr>\n",
                         chartMoment(fault.begin),
                         fault.end > fault.begin ? chartDuration(fault.end - fault.begin) : "",
                         chartText(fault.kind), chartText(fault.what));
@@ -114,11 +113,11 @@ std::string outageSection(const Chart& chart) {
   std::vector<Chart::Outage> longest = chart.outages;
   std::ranges::sort(longest, std::greater(), [](const auto& it) { return it.end - it.begin; });
   std::string title = text::counted(longest.size(), "time") + " without service";
-  if (longest.size() > maxRows) title += fmt::format(": the {} longest", maxRows);
+  if (longest.size() > maxRows) title += std::format(": the {} longest", maxRows);
   longest.resize(std::min(longest.size(), maxRows));
   std::string rows;
   for (const Chart::Outage& outage : longest) {
-    rows += fmt::format("<tr><td>{}</td><td>{}</td><td>{}</td></tr>\n", chartMoment(outage.begin),
+    rows += std::format("<tr><td>{}</td><td>{}</td><td>{}</td></tr>\n", chartMoment(outage.begin),
                         chartDuration(outage.end - outage.begin),
                         chartText(faultsAround(chart, outage)));
   }
@@ -128,7 +127,7 @@ std::string outageSection(const Chart& chart) {
 }  // namespace
 
 std::string htmlOf(const Chart& chart) {
-  return fmt::format(
+  return std::format(
       "{0}<title>{1}: {2}</title>\n</head>\n<body>\n<main>\n<h1>A cluster under faults</h1>\n"
       "<p><code>{2}</code></p>\n{3}{4}{5}{6}</main>\n</body>\n</html>\n",
       chartPageHead, chartOutcomeOf(chart).word, chartText(chart.command), verdictSection(chart),

@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <format>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "text/text.h"
 
@@ -26,7 +25,7 @@ class ChartPicture {
     drawThroughput();
     drawLatency();
     drawText("", (left + right) / 2, y_ + 8, "middle", "time of the run, in minutes and seconds");
-    return fmt::format(
+    return std::format(
         "<figure>\n<div class=\"wide\" tabindex=\"0\" role=\"group\" aria-label=\"The picture\">\n"
         "<svg viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"Faults, throughput and latency over "
         "time\" aria-describedby=\"caption\">\n{}</svg>\n</div>\n"
@@ -97,16 +96,16 @@ class ChartPicture {
   void drawText(std::string_view style, double x, double y, std::string_view anchor,
                 std::string_view text) {
     out_ +=
-        fmt::format("<text class=\"{}\" x=\"{:.1f}\" y=\"{:.1f}\" text-anchor=\"{}\">{}</text>\n",
+        std::format("<text class=\"{}\" x=\"{:.1f}\" y=\"{:.1f}\" text-anchor=\"{}\">{}</text>\n",
                     style, x, y, anchor, chartText(text));
   }
   void drawPath(std::string_view style, std::string_view points) {
-    out_ += fmt::format("<path class=\"{}\" d=\"{}\"/>\n", style, points);
+    out_ += std::format("<path class=\"{}\" d=\"{}\"/>\n", style, points);
   }
   // At least `least` wide. A pointer above it shows `title`.
   void drawBar(std::string_view style, Time begin, Time end, double top, double height,
                double minimum, const std::string& title) {
-    out_ += fmt::format(
+    out_ += std::format(
         "<rect class=\"{}\" x=\"{:.2f}\" y=\"{}\" width=\"{:.2f}\" height=\"{}\">"
         "<title>{}: {}</title></rect>\n",
         style, xOf(begin), top, std::max(xOf(end) - xOf(begin), minimum), height,
@@ -119,7 +118,7 @@ class ChartPicture {
     }
   }
   void drawLevel(double y, std::string_view label, std::string_view style = "grid") {
-    drawPath(style, fmt::format("M{} {:.1f}H{}", left, y, right));
+    drawPath(style, std::format("M{} {:.1f}H{}", left, y, right));
     drawText("", left - 8, y + 4, "end", label);
   }
 
@@ -129,7 +128,7 @@ class ChartPicture {
     const double top = y_ + 28;
     const Time every = std::max<Time>(roundTime(length_ / 12), std::chrono::seconds(1));
     for (Time time = {}; time <= length_; time += every) {
-      drawPath("grid", fmt::format("M{:.1f} {}v{}", xOf(time), top, height + 4));
+      drawPath("grid", std::format("M{:.1f} {}v{}", xOf(time), top, height + 4));
       const std::string moment = chartMoment(time);
       drawText("", xOf(time), top + height + 18, "middle", moment.substr(0, moment.find('.')));
     }
@@ -166,8 +165,8 @@ class ChartPicture {
       const double y = yOf(steps_[i]);
       const bool continues = std::exchange(isDrawing, !std::isnan(y));
       if (!isDrawing) continue;
-      points += continues ? "V" : fmt::format("M{:.1f} ", xOf(beginOf(i)));
-      points += fmt::format("{:.1f}H{:.1f}", y, xOf(endOf(i)));
+      points += continues ? "V" : std::format("M{:.1f} ", xOf(beginOf(i)));
+      points += std::format("{:.1f}H{:.1f}", y, xOf(endOf(i)));
     }
     drawPath(style, points);
   }
@@ -180,7 +179,7 @@ class ChartPicture {
     const auto yOf = [&](double value) { return top + panelHeight * (1 - value / every / levels); };
     drawOutages("shade", top, panelHeight, 0);
     for (int i = 0; i <= levels; ++i) {
-      drawLevel(yOf(i * every), fmt::format("{:.0f}", i * every), i == 0 ? "frame" : "grid");
+      drawLevel(yOf(i * every), std::format("{:.0f}", i * every), i == 0 ? "frame" : "grid");
     }
     drawCurve("rate", [&](const Step& step) { return yOf(step.perSecond); });
   }
@@ -212,7 +211,7 @@ class ChartPicture {
   }
 
   void drawLegend(std::string_view style, std::string_view name, double x) {
-    drawPath(style, fmt::format("M{} {}h32", x, y_ + 12));
+    drawPath(style, std::format("M{} {}h32", x, y_ + 12));
     drawText("", x + 40, y_ + 16, "start", name);
   }
 
@@ -221,7 +220,7 @@ class ChartPicture {
                        chartDuration(step_) + ". Times without service are shaded.";
     const Time slowest = std::ranges::max(steps_, {}, &Step::high).high;
     if (slowest == Time()) return text + " No operation got an answer.";
-    return text + fmt::format(
+    return text + std::format(
                       " The highest throughput is {:.0f} operations a second, and the highest 99th "
                       "percentile of the latency is {}.",
                       std::ranges::max(steps_, {}, &Step::perSecond).perSecond,
@@ -244,22 +243,22 @@ std::string chartText(std::string_view text) {
   std::string out;
   for (const char c : text::printable(text)) {
     const bool isMarkup = std::string_view("&<>\"'").contains(c);
-    out += isMarkup ? fmt::format("&#{};", static_cast<int>(c)) : std::string(1, c);
+    out += isMarkup ? std::format("&#{};", static_cast<int>(c)) : std::string(1, c);
   }
   return out;
 }
 
 std::string chartMoment(Chart::Time time) {
   const std::int64_t tenths = (std::max(time, Chart::Time()).count() + 50'000) / 100'000;
-  return fmt::format("{}:{:02}.{}", tenths / 600, tenths / 10 % 60, tenths % 10);
+  return std::format("{}:{:02}.{}", tenths / 600, tenths / 10 % 60, tenths % 10);
 }
 
 std::string chartDuration(Chart::Time time) {
   const auto micros = static_cast<double>(time.count());
-  if (micros < 1e3) return fmt::format("{:.0f} µs", micros);
-  if (micros < 999.5e3) return fmt::format("{:.3g} ms", micros / 1e3);
-  return micros < 100e6 ? fmt::format("{:.3g} s", micros / 1e6)
-                        : fmt::format("{:.0f} s", micros / 1e6);
+  if (micros < 1e3) return std::format("{:.0f} µs", micros);
+  if (micros < 999.5e3) return std::format("{:.3g} ms", micros / 1e3);
+  return micros < 100e6 ? std::format("{:.3g} s", micros / 1e6)
+                        : std::format("{:.0f} s", micros / 1e6);
 }
 
 }  // namespace raft::torment

@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <functional>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "raft/random.h"
 #include "serve/admin/resp_client.h"
@@ -148,7 +147,7 @@ class LoadClient {
   const std::string& anyKey() {
     return lease_.object->keys[random_.below(lease_.object->keys.size())];
   }
-  std::string newValue() { return fmt::format("{}-{}", name_, ++values_); }
+  std::string newValue() { return std::format("{}-{}", name_, ++values_); }
 
   // The values of all keys.
   std::optional<std::vector<Value>> read() {
@@ -258,7 +257,7 @@ class LoadClient {
     if (outcomeOf(*reply, env_.run, calledAt) == Outcome::NotDone) return {Outcome::NotDone};
     if (reply->errorCode() == "UNKNOWN") return {Outcome::Unknown};
     if (auto answer = reply->isError() ? std::nullopt : parse(*reply)) return *answer;
-    env_.run.fail(fmt::format("Client {} got an unexpected reply to {} on {}: {}", name_,
+    env_.run.fail(std::format("Client {} got an unexpected reply to {} on {}: {}", name_,
                               commands.back().front(), key(), text::quoted(reply->text)));
     return {Outcome::Unknown};
   }

@@ -1,11 +1,10 @@
 #include "torment/control.h"
 
 #include <algorithm>
+#include <format>
 #include <set>
 #include <sstream>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "text/text.h"
 #include "torment/object_pool.h"
@@ -84,7 +83,7 @@ Result<StringMap> compareMembers(const Testbed& testbed, RunState& run) {
       const auto valueIn = [&](const StringMap& all) {
         return all.contains(*key) ? text::quoted(all.at(*key)) : "missing";
       };
-      return notDone(fmt::format("The members differ at the end: {} is {} at {}, and {} at {}.",
+      return notDone(std::format("The members differ at the end: {} is {} at {}, and {} at {}.",
                                  text::quoted(*key), valueIn(*first), letterOf(members[0]),
                                  valueIn(*own), letterOf(server)));
     }

@@ -3,10 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <format>
 #include <map>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "serve/json.h"
 #include "text/text.h"
@@ -46,7 +45,7 @@ const char* jepsenName(Function function) {
 }  // namespace
 
 std::string secondsOf(Duration time) {
-  return fmt::format("{:.3f} s", std::chrono::duration<double>(time).count());
+  return std::format("{:.3f} s", std::chrono::duration<double>(time).count());
 }
 
 bool History::Entry::isRelevant() const {
@@ -105,10 +104,10 @@ std::string History::describe(const Entry& entry) const {
   const std::string value =
       serve::toUtf8Json(jsonOfRequest(entry.request, kind_, entry.outcome == Outcome::Unknown));
   if (carriedOver_ > 0 && &entry == entries_.data()) {
-    return fmt::format("the state {} that {} read at {}", value, entry.request.client,
+    return std::format("the state {} that {} read at {}", value, entry.request.client,
                        secondsOf(entry.answeredAt));
   }
-  return fmt::format("{}'s {}{} {} ({} to {})", entry.request.client,
+  return std::format("{}'s {}{} {} ({} to {})", entry.request.client,
                      entry.outcome == Outcome::Mismatch ? "failed " : "",
                      linear::nameOf(entry.request.function), value, secondsOf(entry.calledAt),
                      entry.response == linear::never ? "never" : secondsOf(entry.answeredAt));

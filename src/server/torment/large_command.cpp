@@ -2,9 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <set>
-
-#include <fmt/format.h>
 
 #include "text/text.h"
 
@@ -35,7 +34,7 @@ LargeCommand::LargeCommand(const Testbed& testbed, RunState& run, std::uint64_t 
       run_(run),
       shape_(static_cast<Shape>(number % fullSizes.size())),
       quarters_(std::min<std::uint64_t>(1 + number / fullSizes.size(), 4)),
-      prefix_(fmt::format("big{}:", number)),
+      prefix_(std::format("big{}:", number)),
       server_(server) {}
 
 // Many keys cost far more than the rest, at each restart too. So they begin smaller still.
@@ -45,7 +44,7 @@ std::uint64_t LargeCommand::size() const {
 }
 
 std::string LargeCommand::description() const {
-  if (shape_ == Shape::Value) return fmt::format("a SET of {} MB", size() / 1'000'000);
+  if (shape_ == Shape::Value) return std::format("a SET of {} MB", size() / 1'000'000);
   if (shape_ == Shape::Script) return "a script with " + text::counted(size(), "call");
   return "an MSET of " + text::counted(size(), "key") + ", and KEYS";
 }
@@ -142,13 +141,13 @@ bool LargeCommand::listsKeys(const serve::RespReply& reply) {
   for (const serve::RespReply& key : reply.elements) missing.erase(key.text);
   isStored_ = true;
   return expect(missing.empty() && reply.elements.size() == wanted,
-                fmt::format("KEYS lists {} in place of {}, and lacks {}", reply.elements.size(),
+                std::format("KEYS lists {} in place of {}, and lacks {}", reply.elements.size(),
                             wanted, missing.size()));
 }
 
 bool LargeCommand::expect(bool isRight, const std::string& otherwise) {
   if (!isRight)
-    run_.fail(fmt::format("After {} at {}, {}.", description(), letterOf(server_), otherwise));
+    run_.fail(std::format("After {} at {}, {}.", description(), letterOf(server_), otherwise));
   return isRight;
 }
 

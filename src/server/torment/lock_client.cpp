@@ -1,8 +1,7 @@
 #include "torment/lock_client.h"
 
 #include <algorithm>
-
-#include <fmt/format.h>
+#include <format>
 
 #include "raft/random.h"
 #include "text/text.h"
@@ -36,7 +35,7 @@ class LockClient {
 
   LockTally run() {
     for (std::uint64_t number = 1; run_.sleep(pause); ++number) {
-      key_ = fmt::format("{}lock:{}", expiringPrefix, number);
+      key_ = std::format("{}lock:{}", expiringPrefix, number);
       const std::optional<TimedLock> lock = take();
       while (lock && run_.sleep(pause) && !hasEnded(*lock)) continue;
     }
@@ -101,7 +100,7 @@ class LockClient {
     if (std::chrono::abs(trueTime() - run_.now() - startOfRun_) > maxTimeLead) {
       return run_.markInconclusive("This machine's own clock has jumped. " + *mistake);
     }
-    run_.fail(fmt::format("{} That is the answer of {} at {:.1f} s.", *mistake, letterOf(server_),
+    run_.fail(std::format("{} That is the answer of {} at {:.1f} s.", *mistake, letterOf(server_),
                           std::chrono::duration<double>(run_.now()).count()));
   }
 

@@ -2,9 +2,8 @@
 
 #include <algorithm>
 #include <csignal>
+#include <format>
 #include <thread>
-
-#include <fmt/format.h>
 
 #include "torment/clients.h"
 
@@ -27,7 +26,7 @@ void forBothWays(const Servers& some, const Servers& others, const auto& action)
 }  // namespace
 
 std::string Nemesis::forHowLong(const Fault& fault) {
-  return fmt::format("for {:.1f} s", std::chrono::duration<double>(fault.length).count());
+  return std::format("for {:.1f} s", std::chrono::duration<double>(fault.length).count());
 }
 
 void Nemesis::run(std::uint64_t seed, const FaultKinds& kinds, Duration length) {
@@ -103,7 +102,7 @@ Nemesis::ActiveFault Nemesis::chooseVictims(const Fault& fault) const {
 
 void Nemesis::announce(ActiveFault& active, const std::string& what) const {
   active.mark = {.begin = run_.now(), .kind = nameOf(active.fault.kind), .what = what};
-  run_.log(fmt::format("{:<10} {}", active.mark.kind, what));
+  run_.log(std::format("{:<10} {}", active.mark.kind, what));
 }
 
 bool Nemesis::checkSetup(const Result<>& result) const {
@@ -136,7 +135,7 @@ bool Nemesis::inject(ActiveFault& active) {
 
 bool Nemesis::kill(ActiveFault& active) {
   announce(active,
-           fmt::format("kill -9 of {}, down {}", active.victimNames, forHowLong(active.fault)));
+           std::format("kill -9 of {}, down {}", active.victimNames, forHowLong(active.fault)));
   testbed_.hold(active.victims);
   const Servers killed = testbed_.kill(active.victims);
   run_.sleep(active.fault.length);
@@ -145,7 +144,7 @@ bool Nemesis::kill(ActiveFault& active) {
 }
 
 bool Nemesis::pause(ActiveFault& active) {
-  announce(active, fmt::format("SIGSTOP to {}, {}", active.victimNames, forHowLong(active.fault)));
+  announce(active, std::format("SIGSTOP to {}, {}", active.victimNames, forHowLong(active.fault)));
   const Servers paused = testbed_.signal(active.victims, SIGSTOP);
   run_.sleep(active.fault.length);
   testbed_.signal(paused, SIGCONT);
@@ -158,7 +157,7 @@ bool Nemesis::cut(ActiveFault& active) {
   const bool cutsOutgoing = !isOneWay || !cutsIncoming;
   const char* const way = !isOneWay ? "to or from" : cutsIncoming ? "to" : "from";
   announce(active,
-           fmt::format("no messages {} {}, {}", way, active.victimNames, forHowLong(active.fault)));
+           std::format("no messages {} {}, {}", way, active.victimNames, forHowLong(active.fault)));
   Proxy& proxy = testbed_.proxy();
   const std::uint64_t before = proxy.counts().heldBytes;
   const auto cutLink = std::bind_front(&Proxy::cut, &proxy);
@@ -171,7 +170,7 @@ bool Nemesis::cut(ActiveFault& active) {
 
 bool Nemesis::delay(ActiveFault& active) {
   const auto maxDelay = std::chrono::milliseconds(20 + active.random.below(380));
-  announce(active, fmt::format("messages to and from {} take up to {} ms, {}", active.victimNames,
+  announce(active, std::format("messages to and from {} take up to {} ms, {}", active.victimNames,
                                maxDelay.count(), forHowLong(active.fault)));
   Proxy& proxy = testbed_.proxy();
   const std::uint64_t before = proxy.counts().delayedBytes;
@@ -185,7 +184,7 @@ bool Nemesis::delay(ActiveFault& active) {
 
 // A short delay keeps commands in flight, so that a member must send them again.
 bool Nemesis::reset(ActiveFault& active) {
-  announce(active, fmt::format("the connections of {} break again and again, {}",
+  announce(active, std::format("the connections of {} break again and again, {}",
                                active.victimNames, forHowLong(active.fault)));
   Proxy& proxy = testbed_.proxy();
   const std::uint64_t before = proxy.counts().resets;
@@ -212,7 +211,7 @@ bool Nemesis::cutPower(ActiveFault& active) {
   testbed_.hold(active.victims);
   const Servers killed = testbed_.kill(active.victims);
   announce(active,
-           fmt::format("no power for {}, {}", active.victimNames, forHowLong(active.fault)));
+           std::format("no power for {}, {}", active.victimNames, forHowLong(active.fault)));
   checkSetup(DiskImage::cutPower(disks));
   testbed_.awaitEnd(killed);
   for (DiskImage* const disk : disks) checkSetup(disk->powerOn());
@@ -227,7 +226,7 @@ bool Nemesis::fillDisk(ActiveFault& active) {
   run_.noteFullDisk();
   const std::size_t server = active.victims[0];
   announce(active,
-           fmt::format("the disk of {} is full, {}", active.victimNames, forHowLong(active.fault)));
+           std::format("the disk of {} is full, {}", active.victimNames, forHowLong(active.fault)));
   const std::uint64_t before = testbed_.logCounts(server).writeFailures;
   const Duration end = run_.now() + active.fault.length;
   while (!testbed_.isListening(server) && run_.now() < end && run_.sleep(50ms)) continue;

@@ -1,9 +1,8 @@
 // The fault that fills all disks, and its judge. No other fault acts meanwhile, so nothing excuses
 // a member that stops answering reads.
 #include <algorithm>
+#include <format>
 #include <thread>
-
-#include <fmt/format.h>
 
 #include "text/text.h"
 #include "torment/clients.h"
@@ -72,7 +71,7 @@ class Judge {
       });
       if (!isAvailable) {
         fail(write, server,
-             fmt::format("answers no read for {} s: {}", patience.count(), text::quoted(answer)));
+             std::format("answers no read for {} s: {}", patience.count(), text::quoted(answer)));
       } else if (outcome == Outcome::Ok && answer != "0") {
         fail(write, server, "still has the deleted key");
       } else if (outcome == Outcome::NotDone && answer != "1") {
@@ -92,7 +91,7 @@ class Judge {
 
   void fail(const Write& write, std::size_t server, const std::string& mistake) const {
     if (run_.isAborted()) return;
-    run_.fail(fmt::format("With all disks full, after {}, {} {}.", write.name, letterOf(server),
+    run_.fail(std::format("With all disks full, after {}, {} {}.", write.name, letterOf(server),
                           mistake));
   }
 
@@ -106,7 +105,7 @@ class Judge {
 bool Nemesis::fillAllDisks(ActiveFault& active) {
   const Servers& members = active.victims;
   const auto writes = all_full::writesOn(
-      fmt::format("{}all-disks-full:{:016x}:", expiringPrefix, active.fault.seed));
+      std::format("{}all-disks-full:{:016x}:", expiringPrefix, active.fault.seed));
   if (!run_.await("the cluster is whole", [&] { return isClusterWhole(testbed_); })) return false;
   for (const all_full::Write& write : writes) {
     if (write.deletedKey.empty()) continue;

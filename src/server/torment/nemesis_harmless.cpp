@@ -1,8 +1,7 @@
 // The faults that must cause no election.
 #include <algorithm>
 #include <array>
-
-#include <fmt/format.h>
+#include <format>
 
 #include "torment/cache_client.h"
 #include "torment/large_command.h"
@@ -13,7 +12,7 @@ namespace raft::torment {
 // The lock client judges that it has no effect.
 bool Nemesis::jumpClocks(ActiveFault& active) {
   const auto jump = std::chrono::hours(1 + active.random.below(12));
-  announce(active, fmt::format("the clock of {} is {} h ahead, then as far behind, {}",
+  announce(active, std::format("the clock of {} is {} h ahead, then as far behind, {}",
                                active.victimNames, jump.count(), forHowLong(active.fault)));
   const auto alarms = [&] {
     std::uint64_t sum = 0;
@@ -37,7 +36,7 @@ bool Nemesis::slowLinks(ActiveFault& active) {
   constexpr std::array<std::uint64_t, 4> rates = {100, 100, 30, 10};
   constexpr std::uint64_t bytesPerMegabit = 125'000;
   const std::uint64_t megabits = rates.at(active.random.below(rates.size()));
-  announce(active, fmt::format("the links of {} carry {} Mbit/s, {}", active.victimNames, megabits,
+  announce(active, std::format("the links of {} carry {} Mbit/s, {}", active.victimNames, megabits,
                                forHowLong(active.fault)));
   Proxy& proxy = testbed_.proxy();
   const auto limitLinks = [&](std::uint64_t bytesPerSecond) {
@@ -59,7 +58,7 @@ bool Nemesis::sendLargeCommand(ActiveFault& active) {
   LargeCommand command(testbed_, run_, largeCommands_++, active.victims[0]);
   bool hasResult = false;
   withoutCacheLimit(testbed_, run_, [&] {
-    announce(active, fmt::format("{} gets {}", active.victimNames, command.description()));
+    announce(active, std::format("{} gets {}", active.victimNames, command.description()));
     hasResult = command.perform();
     command.cleanUp();
   });

@@ -1,11 +1,11 @@
 // The faults that change who the members are. Each is completed, even after the fault phase.
 #include <algorithm>
 #include <filesystem>
+#include <format>
 #include <fstream>
 #include <iterator>
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include "posix/descriptor.h"
@@ -36,7 +36,7 @@ Result<std::string> flipBitIn(const std::filesystem::path& folder, Random& rando
   if (!file || ::pwrite(file.get(), &flipped, 1, static_cast<off_t>(offset)) != 1) {
     return systemError("change " + path.string());
   }
-  return fmt::format("offset {} of {}", offset, path.filename().string());
+  return std::format("offset {} of {}", offset, path.filename().string());
 }
 
 }  // namespace
@@ -65,7 +65,7 @@ std::vector<std::string> Nemesis::flagsToJoin() const {
 bool Nemesis::transfer(ActiveFault& active) {
   const std::optional<std::size_t> leader = findLeader(testbed_);
   const std::size_t next = leader ? anyMemberBut(*leader, active.random) : active.victims[0];
-  announce(active, fmt::format("leadership is transferred to {}", letterOf(next)));
+  announce(active, std::format("leadership is transferred to {}", letterOf(next)));
   const serve::RespClient::Words command = {"RAFT", "TRANSFER", numbers_[next]};
   return callServer(testbed_, active.victims[0], command).has_value() && leader.has_value();
 }
@@ -84,7 +84,7 @@ bool Nemesis::addMember(std::size_t server, Random& random) {
   const std::optional<MemberNumbers> numbers = awaitAgreedVoters(testbed_, run_);
   if (!numbers) return false;
   numbers_ = *numbers;
-  run_.log(fmt::format("{:10} {} votes as member {}, after {}", "", letterOf(server),
+  run_.log(std::format("{:10} {} votes as member {}, after {}", "", letterOf(server),
                        numbers_[server], joins ? "--join" : "RAFT ADD"));
   return true;
 }
@@ -97,7 +97,7 @@ bool Nemesis::removeMember(std::size_t server, Random& random) {
     return callServer(testbed_, anyMemberBut(server, random), command).has_value();
   });
   if (!isRemoved) return false;
-  run_.log(fmt::format("{:10} {} is removed", "", letterOf(server)));
+  run_.log(std::format("{:10} {} is removed", "", letterOf(server)));
   // The removed member may still be sending.
   run_.sleep(random.between(Duration(0), std::chrono::seconds(1)));
   testbed_.retire(server);
@@ -106,7 +106,7 @@ bool Nemesis::removeMember(std::size_t server, Random& random) {
 
 bool Nemesis::changeMembers(ActiveFault& active) {
   const std::size_t vacant = vacantServer();
-  announce(active, fmt::format("{} is added, and then {} is removed", letterOf(vacant),
+  announce(active, std::format("{} is added, and then {} is removed", letterOf(vacant),
                                active.victimNames));
   if (!addMember(vacant, active.random)) return false;
   run_.sleep(active.fault.length);
@@ -121,7 +121,7 @@ bool Nemesis::flipBit(ActiveFault& active) {
   const Result<std::string> where = flipBitIn(testbed_.data(server), active.random);
   lock.unlock();
   if (!where) return checkSetup(std::unexpected(where.error()));
-  announce(active, fmt::format("{} is killed, and a bit flips at {}", active.victimNames, *where));
+  announce(active, std::format("{} is killed, and a bit flips at {}", active.victimNames, *where));
   testbed_.allowExit(server, true);
   run_.sleep(active.fault.length);
   testbed_.release({server});
@@ -133,7 +133,7 @@ bool Nemesis::flipBit(ActiveFault& active) {
   const std::optional<std::string> refusal = testbed_.exitOf(server);
   if (run_.isAborted()) return true;
   run_.log(
-      fmt::format("{:10} {} {}", "", letterOf(server),
+      std::format("{:10} {} {}", "", letterOf(server),
                   refusal ? "refuses to run, and is replaced" : "runs despite the flipped bit"));
   if (refusal && removeMember(server, active.random)) addMember(server, active.random);
   return true;
@@ -142,7 +142,7 @@ bool Nemesis::flipBit(ActiveFault& active) {
 // The member is stopped before its removal, as the manual says. After that it could join by itself.
 bool Nemesis::wipe(ActiveFault& active) {
   const std::size_t server = active.victims[0];
-  announce(active, fmt::format("{} returns with an empty data directory, {}", active.victimNames,
+  announce(active, std::format("{} returns with an empty data directory, {}", active.victimNames,
                                forHowLong(active.fault)));
   testbed_.hold({server});
   testbed_.awaitEnd(testbed_.kill({server}));
@@ -160,11 +160,11 @@ bool Nemesis::wipe(ActiveFault& active) {
   testbed_.retire(server);
   const Testbed::LogCounts after = testbed_.logCounts(server);
   if (serves || after.votes > before.votes) {
-    run_.fail(fmt::format("{} has lost its data directory as member {}, and {} all the same.",
+    run_.fail(std::format("{} has lost its data directory as member {}, and {} all the same.",
                           letterOf(server), numbers_[server], serves ? "answers a read" : "votes"));
   }
   if (run_.isAborted()) return true;
-  run_.log(fmt::format("{:10} {} {}, and is replaced", "", letterOf(server),
+  run_.log(std::format("{:10} {} {}, and is replaced", "", letterOf(server),
                        hasStopped ? "refuses to run" : "serves nobody"));
   if (removeMember(server, active.random)) addMember(server, active.random);
   return after.lines > before.lines;
@@ -172,7 +172,7 @@ bool Nemesis::wipe(ActiveFault& active) {
 
 bool Nemesis::loseSpare(ActiveFault& active) {
   const std::size_t server = vacantServer();
-  announce(active, fmt::format("{} joins, and vanishes as soon as it has an ID", letterOf(server)));
+  announce(active, std::format("{} joins, and vanishes as soon as it has an ID", letterOf(server)));
   testbed_.install(server, flagsToJoin());
   std::optional<std::string> number;
   run_.await(letterOf(server) + " is admitted",

@@ -1,9 +1,8 @@
 #include "torment/object_pool.h"
 
+#include <format>
 #include <fstream>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "serve/flags/subcommand.h"
 
@@ -104,7 +103,7 @@ void ObjectPool::checkAndSave(const History& history) {
   const std::string model = modelNameOf(history.kind());
   const std::string path = folder_ / (model + ".jsonl");
   if (result.verdict == linear::Verdict::NotLinearizable) {
-    if (!run_.failure()) commandToCheck_ = fmt::format("raftlab check --model {} {}", model, path);
+    if (!run_.failure()) commandToCheck_ = std::format("raftlab check --model {} {}", model, path);
     run_.fail(result.why);
   } else if (result.verdict == linear::Verdict::Unknown) {
     run_.markInconclusive(result.why);

@@ -1,10 +1,9 @@
 #include "torment/run.h"
 
 #include <algorithm>
+#include <format>
 #include <future>
 #include <thread>
-
-#include <fmt/format.h>
 
 #include "serve/flags/subcommand.h"
 #include "text/text.h"
@@ -40,7 +39,7 @@ void reportProgress(const RunState& run, const ClientStats& stats, const ObjectP
                     Duration time) {
   constexpr Duration pause = 10s;
   for (Duration passed = pause; run.sleep(pause); passed += pause) {
-    run.log(fmt::format("{} % of the time: {} with a result, {} judged", 100 * passed / time,
+    run.log(std::format("{} % of the time: {} with a result, {} judged", 100 * passed / time,
                         text::counted(stats.answered(), "operation"),
                         text::counted(objects.objectsChecked(), "object")));
   }

@@ -2,9 +2,8 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <format>
 #include <thread>
-
-#include <fmt/format.h>
 
 #include "serve/flags/subcommand.h"
 #include "text/text.h"
@@ -27,7 +26,7 @@ bool RunState::isAborted() const { return hasVerdict_ || serve::isStopRequested(
 
 void RunState::log(const std::string& sentence) const {
   const double seconds = std::chrono::duration<double>(now()).count();
-  printLine(story_, fmt::format("{:7.1f} s  {}", seconds, text::printable(sentence)));
+  printLine(story_, std::format("{:7.1f} s  {}", seconds, text::printable(sentence)));
 }
 
 bool RunState::sleep(Duration length) const {

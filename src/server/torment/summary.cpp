@@ -1,6 +1,6 @@
 #include "torment/summary.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "serve/flags/subcommand.h"
 #include "serve/json.h"
@@ -25,7 +25,7 @@ double secondsIn(Duration time) { return std::chrono::duration<double>(time).cou
 
 std::string sentenceAbout(const std::vector<Election>& withoutCause) {
   const Election& first = withoutCause.front();
-  return fmt::format(
+  return std::format(
       "{} had no cause: no disruptive fault acted, and the machine was not overloaded. {} won the "
       "first, at {:.1f} s.",
       text::counted(withoutCause.size(), "election"), letterOf(first.winner),
@@ -33,7 +33,7 @@ std::string sentenceAbout(const std::vector<Election>& withoutCause) {
 }
 
 std::string noteAbout(const ElectionTally& tally) {
-  return fmt::format(
+  return std::format(
       "The run had {}, {} without a cause. It was calm for {:.1f} s, of which {:.1f} s were "
       "judged.",
       text::counted(tally.count, "election"), tally.withoutCause.size(), secondsIn(tally.calm),
@@ -47,10 +47,10 @@ Nemesis::Count countOf(FaultKind kind, const Summary& summary) {
 std::string tableOf(const std::vector<Outcomes>& operations) {
   if (operations.empty()) return {};
   constexpr const char* row = "{:<24}{:>9}{:>10}{:>10}{:>9}\n";
-  std::string lines = fmt::format(row, "operations", "done", "conflict", "not done", "unknown");
+  std::string lines = std::format(row, "operations", "done", "conflict", "not done", "unknown");
   for (const Outcomes& each : operations) {
     lines +=
-        fmt::format(row, "  " + each.kind, each.done, each.conflict, each.notDone, each.unknown);
+        std::format(row, "  " + each.kind, each.done, each.conflict, each.notDone, each.unknown);
   }
   return lines;
 }
@@ -80,7 +80,7 @@ Conclusion conclusionOf(const Summary& summary) {
     return inconclusive("Too few operations succeeded. Give a longer --time, or fewer --faults.");
   }
   return {serve::exitSuccess, "✓ Passed.",
-          fmt::format("The histories of {} are linearizable. At the end, all {} members "
+          std::format("The histories of {} are linearizable. At the end, all {} members "
                       "are available, and have the same {}.",
                       text::counted(summary.objects, "object"), summary.members,
                       text::counted(summary.keys, "key"))};
@@ -88,10 +88,10 @@ Conclusion conclusionOf(const Summary& summary) {
 
 std::string tablesOf(const Summary& summary) {
   constexpr const char* row = "{:<24}{:>9}{:>13}\n";
-  std::string lines = fmt::format(row, "faults", "drawn", "took effect");
+  std::string lines = std::format(row, "faults", "drawn", "took effect");
   for (const FaultKind kind : summary.kinds) {
     const Nemesis::Count count = countOf(kind, summary);
-    lines += fmt::format(row, "  " + nameOf(kind), count.tried, count.effective);
+    lines += std::format(row, "  " + nameOf(kind), count.tried, count.effective);
   }
   return lines + "\n" + tableOf(summary.operations);
 }
@@ -99,19 +99,19 @@ std::string tablesOf(const Summary& summary) {
 std::vector<std::string> notesOf(const Summary& summary) {
   const auto [begin, end] = summary.longestOutage;
   std::vector<std::string> notes = {
-      fmt::format("{} had a result, and the members saved {}.",
+      std::format("{} had a result, and the members saved {}.",
                   text::counted(summary.answered, "operation"),
                   text::counted(summary.snapshots, "snapshot")),
-      fmt::format("The longest time without service was {:.1f} s, from {:.1f} s on.",
+      std::format("The longest time without service was {:.1f} s, from {:.1f} s on.",
                   secondsIn(end - begin), secondsIn(begin)),
       noteAbout(summary.elections),
-      fmt::format("{} ended on time, and TIME was at most {:.1f} s behind.",
+      std::format("{} ended on time, and TIME was at most {:.1f} s behind.",
                   text::counted(summary.locks.locks, "lock"), secondsIn(summary.locks.maxLag)),
-      fmt::format("Consumers got {} from {}, and {} went with the lost replies of plain pops.",
+      std::format("Consumers got {} from {}, and {} went with the lost replies of plain pops.",
                   text::counted(summary.queues.delivered, "job"),
                   text::counted(summary.queues.queues, "queue"), summary.queues.lostWithReplies),
-      fmt::format("Subscribers got {}.", text::counted(summary.messages, "message")),
-      fmt::format("The cache had {}, and lost {} to eviction.",
+      std::format("Subscribers got {}.", text::counted(summary.messages, "message")),
+      std::format("The cache had {}, and lost {} to eviction.",
                   text::counted(summary.cache.hits, "hit"),
                   text::counted(summary.cache.evicted, "key"))};
   if (const FaultKinds missed = kindsWithoutEffect(summary); !missed.empty()) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
+#include <format>
 #include <fstream>
 #include <system_error>
 #include <thread>
@@ -10,7 +11,6 @@
 
 #include <arpa/inet.h>
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -175,7 +175,7 @@ void Testbed::start(Slot& slot) {
                                     "--listen",         clientAddress(slot.server),
                                     "--peer",           peerAddress(slot.server),
                                     "--peer-listen",    serve::loopbackAt(slot.realPort.number()),
-                                    "--timeout",        fmt::format("{}s", memberTimeout.count()),
+                                    "--timeout",        std::format("{}s", memberTimeout.count()),
                                     "--snapshot-after", "16KiB"};
   flags.insert(flags.end(), slot.flags.begin(), slot.flags.end());
   if (plan_.leaseReads) flags.emplace_back("--lease-reads");
@@ -199,7 +199,7 @@ void Testbed::readLog(Slot& slot) {
     countLine(line, slot.logCounts);
     if (line.event == "becameLeader") elections_.push_back({run_.now(), slot.server});
     if (line.is<node::event::StateDiverged>()) {
-      run_.fail(fmt::format("{} reports: {}", letterOf(slot.server), line.message));
+      run_.fail(std::format("{} reports: {}", letterOf(slot.server), line.message));
     }
   }
   if (slot.process->state() == serve::MemberProcess::State::Ended) handleEnd(slot);
@@ -208,8 +208,8 @@ void Testbed::readLog(Slot& slot) {
 
 void Testbed::handleEnd(Slot& slot) {
   const int signal = slot.process->endSignal();
-  const std::string how = signal != 0 ? fmt::format("by signal {}", signal)
-                                      : fmt::format("with exit code {}", slot.process->exitCode());
+  const std::string how = signal != 0 ? std::format("by signal {}", signal)
+                                      : std::format("with exit code {}", slot.process->exitCode());
   slot.log << secondsOf(run_.now()) << "  --- it ends " << how << '\n';
   slot.process.reset();
   slot.isListening = false;
@@ -217,7 +217,7 @@ void Testbed::handleEnd(Slot& slot) {
   if (signal == SIGKILL && slot.isKilled) return;
   slot.exit = slot.lastLine.message;
   if (signal == 0 && slot.mayExit) return;
-  const std::string what = fmt::format("{} exited unexpectedly, {}. Its last line: {}",
+  const std::string what = std::format("{} exited unexpectedly, {}. Its last line: {}",
                                        letterOf(slot.server), how, slot.lastLine.message);
   if (signal == SIGKILL) {
     run_.markInconclusive(what + " Another program killed it, or the machine is out of memory.");

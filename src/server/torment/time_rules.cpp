@@ -1,14 +1,13 @@
 #include "torment/time_rules.h"
 
 #include <algorithm>
-
-#include <fmt/format.h>
+#include <format>
 
 namespace raft::torment {
 namespace {
 
 std::string spanInSeconds(Duration span) {
-  return fmt::format("{:.2f} s", std::chrono::duration<double>(span).count());
+  return std::format("{:.2f} s", std::chrono::duration<double>(span).count());
 }
 
 }  // namespace
@@ -28,13 +27,13 @@ std::optional<std::string> whyLockIsWrong(const TimedLock& lock, const TimedCall
   const TimedCall& taken = lock.taken;
   const Duration earliestEnd = std::min(taken.call, taken.told) + lock.lifetime;
   if (!isHeld && read.reply + maxTimeLead < earliestEnd) {
-    return fmt::format("A lock of {} is gone after {}.", spanInSeconds(lock.lifetime),
+    return std::format("A lock of {} is gone after {}.", spanInSeconds(lock.lifetime),
                        spanInSeconds(read.reply - taken.call));
   }
   const bool isOverByTime = read.told > taken.told + lock.lifetime;
   const bool isOverdue = read.isCalm && read.call > taken.reply + lock.lifetime + maxTimeLag;
   if (isHeld && (isOverByTime || isOverdue)) {
-    return fmt::format("A lock of {} is still held after {}.", spanInSeconds(lock.lifetime),
+    return std::format("A lock of {} is still held after {}.", spanInSeconds(lock.lifetime),
                        spanInSeconds(read.call - taken.reply));
   }
   return std::nullopt;

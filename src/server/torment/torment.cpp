@@ -3,12 +3,12 @@
 
 #include <cerrno>
 #include <cstdlib>
+#include <format>
 #include <fstream>
 #include <limits>
 #include <memory>
 #include <system_error>
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include "serve/flags/subcommand.h"
@@ -73,13 +73,13 @@ std::vector<serve::Flag> tormentFlagsOf(TormentFlags& out) {
 
 std::string commandOf(const TormentFlags& flags) {
   std::string command =
-      fmt::format("raftlab torment --time {}s --seed {} --servers {}",
+      std::format("raftlab torment --time {:.15g}s --seed {} --servers {}",
                   std::chrono::duration<double>(flags.time).count(), flags.seed, flags.servers);
   for (const auto& [name, time] : {std::pair("sync-time", flags.slowness.syncTime),
                                    std::pair("round-trip", flags.slowness.roundTrip)}) {
     if (time != Duration::zero())
-      command +=
-          fmt::format(" --{} {}ms", name, std::chrono::duration<double, std::milli>(time).count());
+      command += std::format(" --{} {:.15g}ms", name,
+                             std::chrono::duration<double, std::milli>(time).count());
   }
   if (flags.leaseReads) command += " --lease-reads";
   if (flags.faults == allFaultKinds()) return command;
@@ -106,10 +106,10 @@ Result<std::filesystem::path> makeRunFolder(const TormentFlags& flags) {
                                            ? std::filesystem::temp_directory_path(error)
                                            : std::filesystem::absolute(flags.out, error);
   if (!error) std::filesystem::create_directories(parent, error);
-  std::string path = parent / fmt::format("raftlab-torment-{}-XXXXXX", flags.seed);
+  std::string path = parent / std::format("raftlab-torment-{}-XXXXXX", flags.seed);
   if (!error && ::mkdtemp(path.data()) == nullptr) error = {errno, std::generic_category()};
   if (!error) return std::filesystem::path(path);
-  return notDone(fmt::format("Cannot create a directory in {}: {}. Name another with --out.",
+  return notDone(std::format("Cannot create a directory in {}: {}. Name another with --out.",
                              flags.out.empty() ? "$TMPDIR" : text::quoted(flags.out),
                              error.message()));
 }
@@ -123,7 +123,7 @@ std::vector<std::string> dropUnavailableFaults(RunPlan& plan) {
     if (possible) return;
     for (const FaultKind kind : kinds) plan.kinds.erase(kind);
     sentences.push_back(
-        fmt::format("Left out: {}. {}", text::andList(namesOf(kinds)), possible.error().message));
+        std::format("Left out: {}. {}", text::andList(namesOf(kinds)), possible.error().message));
   };
   require({FaultKind::PowerCut, FaultKind::FullDisk, FaultKind::AllFull},
           [&] { return DiskImage::prepare(plan.folder); });
@@ -150,7 +150,7 @@ Result<RunRecord> runInFolder(const TormentFlags& flags, const std::filesystem::
 bool writePage(const std::string& path, const std::string& page) {
   std::ofstream file(path, page.empty() ? std::ios::app : std::ios::trunc);
   if (file << page << std::flush) return true;
-  serve::printError(fmt::format("--html: cannot write {}: {}.", text::quoted(path),
+  serve::printError(std::format("--html: cannot write {}: {}.", text::quoted(path),
                                 std::generic_category().message(errno)));
   return false;
 }

@@ -1,6 +1,7 @@
 #include "node/calls/admin_requests.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "machine/replicated.h"
@@ -10,7 +11,7 @@ namespace raft::node {
 namespace {
 
 std::unexpected<Error> noSuchMember(ServerId id) {
-  return notDone(Error::Code::NoSuchMember, words("This member knows no member ", id, "."));
+  return notDone(Error::Code::NoSuchMember, std::format("This member knows no member {}.", id));
 }
 
 }  // namespace
@@ -59,16 +60,14 @@ AdminRequests::Outcome AdminRequests::advanceAdd(AdminRequest& request, const Cl
   const bool mayReplace = view.links.ownProcess().bootstrapList != 0;
   if (member && newcomer && member->identity != newcomer->identity && !request.hasBegun &&
       !mayReplace) {
-    return notDone(Error::Code::ChangeRefused, words("Member ", member->id, " has the address ",
-                                                     request.address, ". Remove it first."));
+    return notDone(
+        Error::Code::ChangeRefused,
+        std::format("Member {} has the address {}. Remove it first.", member->id, request.address));
   }
   if (member && (view.diverged & view.server.configuration.learners).contains(member->id)) {
-    return notDone(Error::Code::ChangeRefused,
-                   words("The state of member ", member->id, " has diverged, so it gets no vote."));
-  }
-  if (!member && newcomer && !request.hasBegun && view.links.asksAsStandby(*newcomer)) {
-    if (const std::string why = whyNoStandby(view); !why.empty())
-      return notDone(Error::Code::ChangeRefused, words("It is a standby, but ", why, "."));
+    return notDone(
+        Error::Code::ChangeRefused,
+        std::format("The state of member {} has diverged, so it gets no vote.", member->id));
   }
   request.hasBegun |= member || newcomer;
   if (!member || view.links.to(member->id) == 0) {
@@ -144,11 +143,12 @@ AdminRequests::Outcome AdminRequests::advanceTransfer(AdminRequest& request,
     return notDone(Error::Code::ChangeRefused, "The leader is the only voter.");
   }
   if (!request.hasBegun && !isToAny && !others.contains(request.id)) {
-    return notDone(Error::Code::ChangeRefused, words("Member ", request.id, " is not a voter."));
+    return notDone(Error::Code::ChangeRefused,
+                   std::format("Member {} is not a voter.", request.id));
   }
   if (!isToAny && view.diverged.contains(request.id)) {
     return notDone(Error::Code::ChangeRefused,
-                   words("The state of member ", request.id, " has diverged."));
+                   std::format("The state of member {} has diverged.", request.id));
   }
   // This member may just have started, and a disk may recover, so it waits until the deadline.
   const ServerSet targets = isToAny ? others : ServerSet{request.id};
@@ -186,8 +186,9 @@ void AdminRequests::expire(Time now, const Reason& why, const OptionNames& names
     if (request.kind != Kind::Add) return notDone(why.code, "Nothing has changed. " + why.text);
     return notDone(
         Error::Code::Unreachable,
-        words("No new member has answered at ", request.address,
-              ". It must run with an empty directory, and ", names.waitForAdd, ". ", why.text));
+        std::format(
+            "No new member has answered at {}. It must run with an empty directory, and {}. {}",
+            request.address, names.waitForAdd, why.text));
   });
 }
 

@@ -1,6 +1,7 @@
 #include "node/calls/clock.h"
 
 #include <algorithm>
+#include <format>
 #include <functional>
 #include <utility>
 #include <vector>
@@ -69,7 +70,7 @@ Duration ClusterClock::majorityClock() const {
   std::vector<Duration> clocks;
   clocks.reserve(voters.size());
   for (const ServerId voter : voters) {
-    if (voter == server_.id || withoutReports_.contains(voter)) {
+    if (voter == server_.id) {
       clocks.push_back(own);
     } else if (const auto peer = peers_.find(voter); peer != peers_.end()) {
       const Duration theirs = clockOf(peer->second, own, now);
@@ -133,9 +134,7 @@ void ClusterClock::onSet() {
 void ClusterClock::tick() {
   if (host_.now() < nextReportAt_) return;
   nextReportAt_ = host_.now() + settings_.electionTimeout / reportsPerTimeout;
-  const ServerSet reporting = links_.speaking(clockProtocol);
-  withoutReports_ = links_.connected() - reporting;
-  for (const ServerId id : reporting) {
+  for (const ServerId id : links_.connected()) {
     const auto peer = peers_.find(id);
     const Time now = host_.now();
     const Time echo =
@@ -160,7 +159,7 @@ bool ClusterClock::hasJustWoken() {
 // Empty if a majority's clocks agree with this member's, or if none is known to differ.
 std::string ClusterClock::whyWrong() const {
   const ServerSet voters = server_.configuration.allVoters();
-  ServerSet agreeing = voters & (withoutReports_ | ServerSet{server_.id});
+  ServerSet agreeing = voters & ServerSet{server_.id};
   std::string difference;
   for (const auto& [id, peer] : peers_) {
     if (!voters.contains(id) || !isRecent(peer, host_.now())) continue;
@@ -169,16 +168,18 @@ std::string ClusterClock::whyWrong() const {
     // The round trip of an old report may lack the time of a suspend.
     const bool isOld = peer.roundTrip > timeoutsUntilDisconnect * settings_.electionTimeout;
     if (-lead > maxClockSkew) {
-      difference = words(spanText(-lead), " behind that of member ", id);
+      difference = std::format("{} behind that of member {}", spanText(-lead), id);
     } else if (lead - peer.roundTrip > maxClockSkew && !isOld) {
-      difference = words(spanText(lead), " ahead of that of member ", id);
+      difference = std::format("{} ahead of that of member {}", spanText(lead), id);
     } else {
       agreeing.insert(id);
     }
   }
   if (difference.empty() || agreeing.size() >= majority(voters.size())) return {};
-  return words("This member's clock is ", difference,
-               ", and no majority agrees with it. Keep all clocks in step, for example with NTP.");
+  return std::format(
+      "This member's clock is {}, and no majority agrees with it. Keep all clocks in step, for "
+      "example with NTP.",
+      difference);
 }
 
 // Without a leader, it may not know the others' clocks, and its own may be behind.
@@ -187,9 +188,10 @@ std::string ClusterClock::whyAhead() const {
   const Duration latest = std::max(ownClock(), ofMajority);
   const Duration lead = runningTime() - latest;
   if (lead <= maxClockSkew || isBeingSet() || !server_.leader()) return {};
-  return words("The cluster's time is ", spanText(lead), " ahead of the members' clocks, and runs ",
-               "on from there. If the clocks are right, set it back with ", settings_.names.setTime,
-               ".");
+  return std::format(
+      "The cluster's time is {} ahead of the members' clocks, and runs on from there. If the "
+      "clocks are right, set it back with {}.",
+      spanText(lead), settings_.names.setTime);
 }
 
 }  // namespace raft::node

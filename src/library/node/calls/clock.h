@@ -71,7 +71,6 @@ class ClusterClock {
   Alarms& alarms_;
   const Applier& applier_;
   std::map<ServerId, PeerClock> peers_ = {};  // includes peers that are gone
-  ServerSet withoutReports_ = {};             // connected members of earlier releases
   Duration anchor_;                           // the time of an applied entry
   Time anchoredAt_;                           // when that was applied
   Duration slept_;                            // by the machine, as of the last tick

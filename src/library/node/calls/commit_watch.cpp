@@ -1,6 +1,7 @@
 #include "node/calls/commit_watch.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "node/limits.h"
@@ -22,10 +23,10 @@ void CommitWatch::tick() {
 
 std::string CommitWatch::sentence() const {
   const Index next = commitIndex_ + 1;
-  return words("This leader has committed nothing for ", spanText(waited_),
-               ": no majority has stored entry ", next, " yet, which has ",
-               commandBytes(server_.log[next]),
-               " bytes. Check this member's network link, and the other members' disks.");
+  return std::format(
+      "This leader has committed nothing for {}: no majority has stored entry {} yet, which has {} "
+      "bytes. Check this member's network link, and the other members' disks.",
+      spanText(waited_), next, commandBytes(server_.log[next]));
 }
 
 }  // namespace raft::node

@@ -38,15 +38,12 @@ bool Forwarder::requestTransfer(ServerId to) {
 
 bool Forwarder::requestSetTime(std::uint64_t requestId) {
   if (inbox_.leads(route_.term)) inbox_.setTime(requestId);
-  const bool isUnderstood = links_.speaking(clockProtocol).contains(server_.leader().value_or(0));
-  if (route_.link != 0 && isUnderstood)
-    links_.send(route_.link, SetTimeRequest{route_.term, requestId});
+  if (route_.link != 0) links_.send(route_.link, SetTimeRequest{route_.term, requestId});
   return route_.exists();
 }
 
 void Forwarder::requestPromotion(ServerId learner) {
-  if (links_.speaking(promotionProtocol).contains(server_.leader().value_or(0)))
-    links_.send(route_.link, PromoteRequest{route_.term, learner});
+  links_.send(route_.link, PromoteRequest{route_.term, learner});
 }
 
 void Forwarder::requestReadIndex(std::uint64_t requestId) {

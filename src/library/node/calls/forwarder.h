@@ -31,7 +31,7 @@ class Forwarder {
   bool submit(const machine::Payload& payload);
   bool requestTransfer(ServerId to);
   bool requestSetTime(std::uint64_t requestId);
-  // Only for another member that leads. One of an earlier release promotes without a request.
+  // Only for another member that leads.
   void requestPromotion(ServerId learner);
   // Requires a route.
   void requestReadIndex(std::uint64_t requestId);

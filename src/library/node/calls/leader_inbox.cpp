@@ -81,9 +81,7 @@ void LeaderInbox::dropQueued() {
 // The entry must not wait in the queue, because the clock learns of it from the log.
 void LeaderInbox::setTime(std::uint64_t requestId) {
   proposeQueued();
-  if (!queued_.empty() || clock_.isBeingSet() ||
-      !whyTimeStays(links_, server_.id, settings_).empty())
-    return;
+  if (!queued_.empty() || clock_.isBeingSet()) return;
   const auto time = static_cast<std::uint64_t>(clock_.corrected().count());
   enqueueOwn(machine::SetTime{requestId, time});
   proposeQueued();

@@ -1,6 +1,7 @@
 #include "node/calls/local_reads.h"
 
 #include <algorithm>
+#include <format>
 #include <ranges>
 #include <utility>
 #include <vector>
@@ -59,8 +60,9 @@ void LocalReads::expire(Time now, const Reason& why) {
     if (read.done) nextDeadline_ = std::min(nextDeadline_, read.deadline);
   }
   std::erase_if(reads_, [](const auto& it) { return !it.second.done; });
-  const std::string text = words("The read was not done; this member has applied entry ",
-                                 node_.applier.lastApplied(), ". ", why.text);
+  const std::string text =
+      std::format("The read was not done; this member has applied entry {}. {}",
+                  node_.applier.lastApplied(), why.text);
   for (const auto& done : ended) done(notDone(why.code, text));
 }
 

@@ -1,6 +1,7 @@
 #include "node/calls/membership.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "machine/replicated.h"
@@ -28,10 +29,8 @@ bool isCatchingUpByLog(const Server& server, ServerId learner) {
          !server.needsSnapshot(progress);
 }
 
-// Another learner would stop at the first entry of that version, or at a standby's, and leave a
-// dead voter.
+// Another learner would stop at the first entry of that version, and leave a dead voter.
 bool knowsVersionInForce(const ClusterView& view, ServerId learner) {
-  if (view.hasHadStandbys && !view.links.speaks(learner, standbyProtocol)) return false;
   const std::optional<VersionReport> versions = view.links.versionsOf(learner);
   return versions && versions->known >= view.roster.version;
 }
@@ -73,8 +72,9 @@ std::string whyNotCounted(const ClusterView& view, const ServerSet& members) {
   std::string text;
   for (const ServerId id : members) {
     const MemberHealth health = view.health.of(id);
-    text += health == MemberHealth::Healthy ? words(" Member ", id, " has not stored a new entry.")
-                                            : " " + sentenceOf(id, health);
+    text += health == MemberHealth::Healthy
+                ? std::format(" Member {} has not stored a new entry.", id)
+                : " " + sentenceOf(id, health);
   }
   return text;
 }
@@ -87,33 +87,14 @@ std::string whyIndispensable(const ClusterView& view, ServerId id,
                              std::optional<Index> probedAfter) {
   if (view.server.configuration.learners.contains(id)) return {};
   const ServerSet left = view.server.configuration.allVoters() - ServerSet{id};
-  if (left.empty()) return words("Member ", id, " is the only voter.");
+  if (left.empty()) return std::format("Member {} is the only voter.", id);
   ServerSet counted = view.health.substitutesFor(id);
   if (probedAfter) counted = counted & view.health.storedAfter(*probedAfter);
   if (counted.size() >= majority(left.size())) return {};
-  return words("Without member ", id, ", this member would reach ", counted.size(), " of ",
-               left.size(), " voters, and a majority is ", majority(left.size()), ".",
-               whyNotCounted(view, left - counted), " Repair or remove such members first.");
-}
-
-// An earlier release would stop at the standby's entry.
-std::string whyNoStandby(const ClusterView& view) {
-  if (!view.standbys.empty() || view.roster.version >= view.versionWithStandbys) return {};
-  for (const MemberRecord& member : view.roster.members) {
-    if (isRemoved(member)) continue;
-    const std::optional<VersionReport> versions = view.links.versionsOf(member.id);
-    if (!versions) {
-      return words("member ", member.id, " is not connected, and may run a release without ",
-                   "standbys. Start or remove it");
-    }
-    if (member.id != view.server.id && !view.links.speaks(member.id, standbyProtocol))
-      return lacksStandbys(member.address);
-    if (std::max(versions->allowed, versions->inForce) < versions->known) {
-      return words("member ", member.id, " has ", view.names.maxVersion, ", and a standby would ",
-                   "prevent its rollback. Start it without that option");
-    }
-  }
-  return {};
+  return std::format(
+      "Without member {}, this member would reach {} of {} voters, and a majority is {}.{} Repair "
+      "or remove such members first.",
+      id, counted.size(), left.size(), majority(left.size()), whyNotCounted(view, left - counted));
 }
 
 std::optional<machine::Payload> nextRegistration(const ClusterView& view) {
@@ -134,7 +115,6 @@ std::optional<machine::Payload> nextRegistration(const ClusterView& view) {
     const auto known = std::ranges::find(view.table, newcomer.identity, &MemberRecord::identity);
     if (known != view.table.end()) continue;
     const bool isStandby = view.links.asksAsStandby(newcomer);
-    if (isStandby && !whyNoStandby(view).empty()) continue;
     if (!memberAt(view.table, newcomer.address)) {
       const machine::AddMember addition{newcomer.identity, newcomer.address};
       return isStandby ? machine::Payload(machine::AddStandby{addition}) : addition;

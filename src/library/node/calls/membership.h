@@ -12,7 +12,6 @@
 #include "node/elections/health.h"
 #include "node/links/links.h"
 #include "node/node.h"
-#include "node/words.h"
 
 namespace raft::node {
 
@@ -27,8 +26,6 @@ struct ClusterView {
   const ServerSet& diverged;  // the members that serve nobody
   const ClusterHealth& health;
   const OptionNames& names;
-  MachineVersion versionWithStandbys;
-  bool hasHadStandbys;
 };
 
 // A sentence about each of these members, which do not count. A space precedes each.
@@ -54,8 +51,6 @@ class RemovalGuard {
   Index probedAfter_ = 0;
 };
 
-// Why the cluster cannot admit a standby now, as a clause. Empty if it can.
-std::string whyNoStandby(const ClusterView& view);
 // The next change of the table that this member must propose: the founders, its own address, a
 // newcomer that has connected to it, or the removal of that newcomer's former self.
 std::optional<machine::Payload> nextRegistration(const ClusterView& view);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/words.h"
+
 namespace raft::node {
 
 void SnapshotRequests::add(Index index, Time deadline, Callback<Index> done) {

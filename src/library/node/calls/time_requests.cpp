@@ -7,25 +7,6 @@
 
 namespace raft::node {
 
-std::string whyTimeStays(const Links& links, ServerId self, const Settings& settings) {
-  const ServerSet older = links.connected() - links.speaking(clockProtocol);
-  if (!older.empty()) {
-    return words("Member ", *older.begin(),
-                 " runs a release that cannot set the time. Upgrade it.");
-  }
-  const ServerSet own = self == ServerId{0} ? ServerSet() : ServerSet{self};
-  for (const ServerId member : links.connected() | own) {
-    const VersionReport versions = links.versionsOf(member).value_or(VersionReport());
-    const MachineVersion heldAt = std::max(versions.allowed, versions.inForce);
-    if (heldAt >= std::min(versions.known, settings.setsTimeFromVersion.value_or(versions.known)))
-      continue;
-    return words("Member ", member, " has ", settings.names.maxVersion,
-                 ", but no earlier release could ",
-                 "apply this change. Start it without that option.");
-  }
-  return {};
-}
-
 void TimeRequests::add(Time deadline, Callback<> done) {
   if (requests_.empty()) {
     requestId_ = random_.next();

@@ -10,10 +10,6 @@
 
 namespace raft::node {
 
-// Why the log must not get a SetTime entry now: a connected member would stop at it, or is kept
-// ready for a release that would. Empty if it may.
-std::string whyTimeStays(const Links& links, ServerId self, const Settings& settings);
-
 class TimeRequests {
  public:
   TimeRequests(const Settings& settings, Random& random) : settings_(settings), random_(random) {}

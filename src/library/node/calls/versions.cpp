@@ -1,9 +1,9 @@
 #include "node/calls/versions.h"
 
 #include <algorithm>
+#include <format>
 
 #include "machine/replicated.h"
-#include "node/words.h"
 
 namespace raft::node {
 
@@ -15,8 +15,10 @@ std::string obstacleAt(const MemberStatus& member, MachineVersion wanted, bool h
     // Without a leader, this member may just have started, and not have met the others yet.
     return hasLeader && !member.isConnected ? "is not connected" : "";
   }
-  if (*member.knownVersion < wanted) return words("supports only version ", *member.knownVersion);
-  if (*member.allowedVersion < wanted) return words("is held at version ", *member.allowedVersion);
+  if (*member.knownVersion < wanted)
+    return std::format("supports only version {}", *member.knownVersion);
+  if (*member.allowedVersion < wanted)
+    return std::format("is held at version {}", *member.allowedVersion);
   return {};
 }
 
@@ -38,19 +40,15 @@ std::optional<machine::RaiseVersion> nextRaise(const Roster& roster, const Serve
   return raise;
 }
 
-bool needsVersionedRelease(const Entry& entry) {
-  return entry.type == EntryType::Command && machine::payloadKindOf(entry.command.bytes()) >=
-                                                 placeOf<machine::RaiseVersion, machine::Payload>;
-}
-
 std::string whyNotRaised(const Status& status, MachineVersion wanted) {
   if (status.version >= wanted) return {};
   std::string obstacles;
   for (const MemberStatus& member : status.members) {
     const std::string obstacle = obstacleAt(member, wanted, status.leader.has_value());
     if (obstacle.empty()) continue;
-    obstacles += words(obstacles.empty() ? "Member " : "; member ", member.id, " at ",
-                       member.address, member.isStandby ? ", a standby, " : " ", obstacle);
+    obstacles +=
+        std::format("{}{} at {}{}{}", obstacles.empty() ? "Member " : "; member ", member.id,
+                    member.address, member.isStandby ? ", a standby, " : " ", obstacle);
   }
   return obstacles.empty() ? obstacles : obstacles + ".";
 }

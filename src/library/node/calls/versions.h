@@ -2,8 +2,7 @@
 //
 // Each member announces the highest version that it knows, in its handshake. When all know a higher
 // one, the leader commits a RaiseVersion. A member may still return to an older program just then.
-// Such a program stops at that entry. If it is too old for that, the members that hold the entry
-// shut it out, and it cannot open their folders (Roster::hasRaise).
+// Such a program stops at that entry.
 #pragma once
 #include <optional>
 
@@ -15,8 +14,5 @@ namespace raft::node {
 // and allow a version above the one in force.
 std::optional<machine::RaiseVersion> nextRaise(const Roster& roster, const Server& server,
                                                const Links& links);
-
-// Whether a release before versionedProtocol would skip this entry.
-bool needsVersionedRelease(const Entry& entry);
 
 }  // namespace raft::node

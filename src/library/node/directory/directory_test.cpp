@@ -1,12 +1,12 @@
 #include "node/directory/directory.h"
 
+#include <format>
 #include <fstream>
 #include <sstream>
 
 #include <gmock/gmock.h>
 
 #include "node/directory/obsolete_files.h"
-#include "node/words.h"
 #include "wal/format.h"
 #include "wal/memory_folder_test_support.h"
 
@@ -28,8 +28,7 @@ TEST(FileTable, IsInOrderAndHasTheNamesOfTheLog) {
 TEST(FileTable, IsThatOfTheManual) {
   std::string table = "|---|---|---|---|\n";
   for (const FileRules& it : fileTable())
-    table +=
-        words("| `", it.pattern, "` | ", it.purpose, " | ", it.appears, " | ", it.goes, " |\n");
+    table += std::format("| `{}` | {} | {} | {} |\n", it.pattern, it.purpose, it.appears, it.goes);
   std::ostringstream manual;
   manual << std::ifstream("docs/reference/runtime.md").rdbuf();
   EXPECT_TRUE(manual.str().contains(table + "\n")) << "docs/reference/runtime.md lacks:\n" << table;

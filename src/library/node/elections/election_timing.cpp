@@ -135,7 +135,7 @@ Duration ElectionTiming::timeForElection(Duration syncTime) const {
 }
 
 void ElectionTiming::report(Duration syncTime) {
-  for (const ServerId id : links_.speaking(syncProtocol)) {
+  for (const ServerId id : links_.connected()) {
     Peer& peer = peers_[id];
     const Duration change = std::chrono::abs(syncTime - peer.toldSyncTime);
     if (peer.toldOn == links_.to(id) && change < settings_.electionTimeout / syncReportDivisor)

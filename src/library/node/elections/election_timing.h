@@ -40,7 +40,7 @@ class ElectionTiming {
  private:
   struct Peer {
     std::optional<RecentTimes> roundTrips = {};
-    std::optional<Duration> syncTime = {};  // earlier releases tell none
+    std::optional<Duration> syncTime = {};  // until its first report
     LinkId measuredOn = 0;
     LinkId toldOn = 0;
     Duration toldSyncTime = {};

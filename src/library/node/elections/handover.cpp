@@ -31,7 +31,7 @@ void Handover::onStopping() {
 
 void Handover::tell(const Candidacy& own) {
   const bool isNews = std::exchange(own_, own) != own;
-  for (const ServerId id : node_.links.speaking(handoverProtocol)) {
+  for (const ServerId id : node_.links.connected()) {
     const LinkId link = node_.links.to(id);
     if (std::exchange(peers_[id].toldOn, link) != link || isNews) node_.links.send(link, own);
   }
@@ -46,15 +46,13 @@ void Handover::receive(LinkId link, ServerId from, const Candidacy& candidacy) {
 
 void Handover::receive(LinkId, ServerId, const TransferNotice& notice) { notice_ = notice; }
 
-// An earlier release tells nothing. Only the priority outlasts a connection, since the member may
-// have restarted.
+// Only the priority outlasts a connection, since the member may have restarted.
 Candidacy Handover::candidacyOf(ServerId member) const {
   if (member == server_.id) return own_;
   const auto found = peers_.find(member);
   if (found == peers_.end()) return {};
   const Peer& peer = found->second;
   if (node_.links.isOfAnsweringPeer(peer.heardOn)) return peer.candidacy;
-  if (node_.links.to(member) != 0 && !node_.links.speaks(member, handoverProtocol)) return {};
   return {.priority = peer.candidacy.priority, .isReady = false};
 }
 
@@ -70,7 +68,7 @@ void Handover::announce(ServerId to, Initiator initiator) {
     notice.overruledPriority = std::max(notice.overruledPriority, candidacyOf(voter).priority);
   if (to == server_.id)
     notice_ = {notice.term - 1, notice.overruledPriority};  // as from its predecessor
-  if (node_.links.speaks(to, handoverProtocol)) node_.links.send(node_.links.to(to), notice);
+  node_.links.send(node_.links.to(to), notice);
 }
 
 ServerSet Handover::candidates() const {

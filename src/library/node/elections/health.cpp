@@ -1,15 +1,15 @@
 #include "node/elections/health.h"
 
 #include <algorithm>
+#include <format>
 
 #include "node/limits.h"
-#include "node/words.h"
 #include "raft/quorum.h"
 
 namespace raft::node {
 
 std::string sentenceOf(ServerId member, MemberHealth health) {
-  const auto say = [&](const char* what) { return words("Member ", member, " ", what, "."); };
+  const auto say = [&](const char* what) { return std::format("Member {} {}.", member, what); };
   switch (health) {
     case MemberHealth::Healthy: break;
     case MemberHealth::Silent: return say("does not answer");
@@ -30,16 +30,11 @@ void ClusterHealth::tick(Time now, bool isLogStalled, bool lacksEntries, const S
   if (own == told_ && now < repeatAt_) return;
   told_ = own;
   repeatAt_ = now + settings_.electionTimeout / reportsPerTimeout;
-  links_.broadcast(own, healthProtocol);
+  links_.broadcast(own);
 }
 
 void ClusterHealth::onReport(LinkId link, ServerId from, const HealthReport& report) {
   received_[from] = {link, report};
-}
-
-void ClusterHealth::onProblem(LinkId link, ServerId from, Error::Code code) {
-  if (links_.speaks(from, healthProtocol)) return;
-  onReport(link, from, {code == Error::Code::CannotWrite, code == Error::Code::DiskStalled});
 }
 
 // A report ends with its connection, since the member may have restarted.
@@ -86,7 +81,7 @@ ServerSet ClusterHealth::storedAfter(Index index) const {
   return those(server_.configuration.members(), [&](ServerId member) {
     if (member == server_.id) return server_.durableIndex > index;
     if (leader) return leader->of(member).matchIndex > index;
-    return !links_.speaks(member, healthProtocol) || reportOf(member).durableIndex > index;
+    return reportOf(member).durableIndex > index;
   });
 }
 

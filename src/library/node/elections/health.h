@@ -22,8 +22,6 @@ class ClusterHealth {
   // Tells the peers of this member's log. `full` are the members with a full disk.
   void tick(Time now, bool isLogStalled, bool lacksEntries, const ServerSet& full);
   void onReport(LinkId link, ServerId from, const HealthReport& report);
-  // A peer of an earlier release tells only its Status::problemCode.
-  void onProblem(LinkId link, ServerId from, Error::Code code);
 
   MemberHealth of(ServerId member) const { return of(member, links_.answering()); }
   // The members of the configuration with that health.

@@ -14,17 +14,14 @@ Duration promiseOf(std::uint64_t microseconds) {
   return Duration(std::min<std::uint64_t>(microseconds, maxPromise.count()));
 }
 
-// With maxVersion, the member file must stay readable for a release without leases.
-std::uint64_t microsecondsToPromise(const Host& host, const Settings& settings) {
-  const bool isHeld = settings.maxVersion && !host.serviceSettings.maxVersionHasLeases;
-  if (!settings.leaseReads || isHeld) return 0;
-  return std::min(settings.electionTimeout, maxPromise).count();
+std::uint64_t microsecondsToPromise(const Settings& settings) {
+  return settings.leaseReads ? std::min(settings.electionTimeout, maxPromise).count() : 0;
 }
 
 }  // namespace
 
-void Lease::recordPromises(const Host& host, const Settings& settings, Roster& roster) {
-  roster.promiseMicros = std::max(roster.promiseMicros, microsecondsToPromise(host, settings));
+void Lease::recordPromises(const Settings& settings, Roster& roster) {
+  roster.promiseMicros = std::max(roster.promiseMicros, microsecondsToPromise(settings));
 }
 
 Lease::Lease(Host& host, const Settings& settings, Roster& roster, const Server& server,
@@ -35,25 +32,21 @@ Lease::Lease(Host& host, const Settings& settings, Roster& roster, const Server&
       server_(server),
       links_(links),
       inheritedUntil_(host.now() + promiseOf(roster.promiseMicros)),
-      promisedUntil_(inheritedUntil_) {
-  if (settings.leaseReads && microsecondsToPromise(host, settings) == 0)
-    host.report(event::LeasesWithheld{std::string(settings.names.maxVersion)});
-}
+      promisedUntil_(inheritedUntil_) {}
 
 void Lease::tick() {
-  if (host_.now() >= inheritedUntil_)
-    roster_.promiseMicros = microsecondsToPromise(host_, settings_);
+  if (host_.now() >= inheritedUntil_) roster_.promiseMicros = microsecondsToPromise(settings_);
   if (!settings_.leaseReads || !server_.isLeader()) return;
   // A new member may get the id of a removed one.
   std::erase_if(grants_, [&](const auto& it) { return !server_.configuration.contains(it.first); });
   const auto now = static_cast<std::uint64_t>(host_.bootTime().count());
-  links_.broadcast(LeaseRequest{server_.currentTerm, now}, leaseProtocol);
+  links_.broadcast(LeaseRequest{server_.currentTerm, now});
 }
 
 // A follower that knows its leader has voted in no later term, and asks for no votes. Its clock may
 // stand still in a suspend, which only lengthens the promise.
 void Lease::receive(ServerId from, const LeaseRequest& request) {
-  const std::uint64_t length = microsecondsToPromise(host_, settings_);
+  const std::uint64_t length = microsecondsToPromise(settings_);
   if (length == 0) return;
   if (request.term != server_.currentTerm || server_.leader() != from) return;
   promisedUntil_ = std::max(promisedUntil_, host_.now() + promiseOf(length));

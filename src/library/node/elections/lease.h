@@ -5,7 +5,7 @@
 // apart from Raft's, so repeated messages and adapted timeouts have no effect on them.
 //
 // The member file has the length of the promises, so each start waits them out, whatever its
-// settings are. A release without leases refuses such a file.
+// settings are.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -18,7 +18,7 @@ namespace raft::node {
 class Lease {
  public:
   // A start must call it, and store the roster, before it creates a Lease.
-  static void recordPromises(const Host& host, const Settings& settings, Roster& roster);
+  static void recordPromises(const Settings& settings, Roster& roster);
 
   Lease(Host& host, const Settings& settings, Roster& roster, const Server& server, Links& links);
 

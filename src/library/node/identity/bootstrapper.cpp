@@ -1,6 +1,7 @@
 #include "node/identity/bootstrapper.h"
 
 #include <algorithm>
+#include <format>
 #include <set>
 #include <utility>
 
@@ -33,27 +34,29 @@ void Bootstrapper::tick() {
   // Founders pass through some obstacles while the first of them creates the cluster.
   ticksOfObstacle_ = obstacle.empty() ? 0 : ticksOfObstacle_ + 1;
   const bool lasts = ticksOfObstacle_ / heartbeatsPerTimeout >= timeoutsUntilUnresponsive;
-  alarms_.set(Error::Code::BootstrapWaits, lasts ? obstacle : "");
+  alarms_.set(
+      Error::Code::BootstrapWaits,
+      lasts ? "This member is empty, and has found no cluster. It waits, because " + obstacle : "");
   watchContacts();
   watchOwnAddress();
-  watchStandbyRefusal();
 }
 
-// Returns what it waits for, if an operator may have to act.
+// Returns why it waits, as a clause, if an operator may have to act.
 std::string Bootstrapper::tryToCreate() {
   const std::string& option = settings_.names.bootstrap;
-  const std::string waits = "This member is empty, and has found no cluster. It waits, because ";
   const std::set<std::string> listed(settings_.bootstrap.begin(), settings_.bootstrap.end());
   if (!listed.contains(settings_.address)) {
-    return words(waits, option, " does not name its address, ", settings_.address,
-                 ". Start the listed members, or add it to the list.");
+    return std::format(
+        "{} does not name its address, {}. Start the listed members, or add it to the list.",
+        option, settings_.address);
   }
   // All listed members may have lost their data, and a new cluster would serve none.
   if (host_.now() < ownedUntil_) {
-    return words(waits, "the cluster of ", unlistedOwner_, " has a member at each address of its ",
-                 option,
-                 ". To join that cluster, add that address to the list. To create a new one, ",
-                 "remove those members there, or use other addresses.");
+    return std::format(
+        "the cluster of {} has a member at each address of its {}. To join that cluster, add "
+        "that address to the list. To create a new one, remove those members there, or use other "
+        "addresses.",
+        unlistedOwner_, option);
   }
   const Links::Answer own = {roster_.self, links_.ownProcess(), settings_.standby};
   std::vector<MemberRecord> founders;
@@ -62,26 +65,26 @@ std::string Bootstrapper::tryToCreate() {
   for (const std::string& address : listed) {
     const auto answer = address == settings_.address ? own : links_.answerAt(address);
     if (!answer) {
-      return words(waits, address,
-                   " does not answer, and may have the data. Start that member, or take it out of ",
-                   option, " everywhere if it has none.");
+      return std::format(
+          "{} does not answer, and may have the data. Start that member, or take it out of {} "
+          "everywhere if it has none.",
+          address, option);
     }
     if (answer->peer.address != address ||
         answer->process.bootstrapList != own.process.bootstrapList) {
-      return words(waits, "the member at ", address, " has another ", option, " or ",
-                   settings_.names.address, ". Give all the same list.");
+      return std::format("the member at {} has another {} or {}. Give all the same list.", address,
+                         option, settings_.names.address);
     }
     if (std::ranges::count(founders, answer->peer.identity, &MemberRecord::identity) != 0) {
-      return words(waits, address, " has a copy of another member's data directory. Empty it.");
+      return std::format("{} has a copy of another member's data directory. Empty it.", address);
     }
     hasBackup |= answer->process.bootstrapsFromBackup;
     if (answer->asksAsStandby) continue;  // it joins afterwards
     founders.push_back(answer->peer);
     if (restorer.empty() && answer->process.bootstrapsFromBackup) restorer = address;
   }
-  if (founders.empty()) return words(waits, option, " names only standbys. Add the voters.");
-  if (hasBackup && restorer.empty())
-    return waits + "only a standby has the backup. Give it to a voter.";
+  if (founders.empty()) return std::format("{} names only standbys. Add the voters.", option);
+  if (hasBackup && restorer.empty()) return "only a standby has the backup. Give it to a voter.";
   isRestoreDue_ = restorer == settings_.address;
   if (restorer.empty() && founders.front() == roster_.self)
     createCluster(roster_, std::move(founders), hashOf(host_.nonce()));
@@ -111,14 +114,16 @@ void Bootstrapper::watchContacts() {
   std::string sentence = ticksWithoutCluster_ == 0 ? contacts.alarm() : "";
   whyNotServing_ = {Error::Code::OtherCluster, contacts.mustNotServe() ? sentence : ""};
   if (roster_.founders > 1 && server_.currentTerm == Term{0} && !sentence.empty()) {
-    sentence += words(" To join it, start this member with an empty data directory and ",
-                      settings_.names.bootstrap, ".");
+    sentence += std::format(" To join it, start this member with an empty data directory and {}.",
+                            settings_.names.bootstrap);
   }
   if (bringsData && !sentence.empty())
     sentence = "Founders that bring data must all have the same store. " + sentence;
   if (sentence.empty() && links_.isRejected() && !mustYieldId()) {
-    sentence = words(links_.rejectionReason(), ". One of the two belongs to a second cluster, ",
-                     "bootstrapped with an empty directory. Stop the members of that one.");
+    sentence = std::format(
+        "{}. One of the two belongs to a second cluster, bootstrapped with an empty directory. "
+        "Stop the members of that one.",
+        links_.rejectionReason());
   }
   alarms_.set(Error::Code::OtherCluster, besideQuorum.empty() ? sentence : besideQuorum);
 }
@@ -154,9 +159,11 @@ std::string Bootstrapper::watchOtherQuorum() {
   const std::string address = needsFirstLeader() ? links_.otherQuorum() : "";
   ticksBesideQuorum_ = address.empty() ? 0 : ticksBesideQuorum_ + 1;
   if (ticksBesideQuorum_ / heartbeatsPerTimeout < timeoutsUntilRejectionEnds) return {};
-  return words(address, " has a quorum without this member, and the same cluster ID, so this ",
-               "member starts no election. Their logs say why they do not talk. If one side runs ",
-               "from copies of data directories, stop that one.");
+  return std::format(
+      "{} has a quorum without this member, and the same cluster ID, so this member starts no "
+      "election. Their logs say why they do not talk. If one side runs from copies of data "
+      "directories, stop that one.",
+      address);
 }
 
 // The alarm lasts through a silence, so that it is logged once.
@@ -166,29 +173,19 @@ void Bootstrapper::watchOwnAddress() {
   if (!holder) return;
   if (*holder == ServerId{0}) return alarms_.set(Error::Code::AddressTaken, {});
   const OptionNames& names = settings_.names;
-  const std::string taken = words("member ", *holder, " has its address, ", settings_.address,
-                                  ", with another data directory. ");
+  const std::string taken = std::format(
+      "member {} has its address, {}, with another data directory. ", *holder, settings_.address);
   alarms_.set(
       Error::Code::AddressTaken,
       settings_.bootstrap.empty()
-          ? words("This member cannot join: ", taken, "If that directory is lost, remove member ",
-                  *holder, " at another member; this one then joins by itself (", names.manual,
-                  ", \"Replace a member\").")
-          : words("This member is empty, and ", taken,
-                  "It replaces that member as soon as the others have a majority. Set ",
-                  names.standby,
-                  " if that member is a standby, and only then. If a majority has lost its data, "
-                  "or all others are being removed, run ",
-                  names.recover, " at a survivor (", names.manual, ")."));
-}
-
-// Members that have just started refuse for a moment. The alarm lasts through a silence.
-void Bootstrapper::watchStandbyRefusal() {
-  if (roster_.self.id != ServerId{0}) return alarms_.set(Error::Code::StandbyRefused, {});
-  const std::string why = links_.standbyRefusal();
-  ticksOfRefusal_ = why.empty() ? 0 : ticksOfRefusal_ + 1;
-  if (ticksOfRefusal_ / heartbeatsPerTimeout < timeoutsUntilUnresponsive) return;
-  alarms_.set(Error::Code::StandbyRefused, words("This standby cannot join yet: ", why, "."));
+          ? std::format("This member cannot join: {}If that directory is lost, remove member {} at "
+                        "another member; this one then joins by itself ({}, \"Replace a member\").",
+                        taken, *holder, names.manual)
+          : std::format(
+                "This member is empty, and {}It replaces that member as soon as the others have a "
+                "majority. Set {} if that member is a standby, and only then. If a majority has "
+                "lost its data, or all others are being removed, run {} at a survivor ({}).",
+                taken, names.standby, names.recover, names.manual));
 }
 
 // If two folders have one id, the one with entries and with other members behind it goes on. So a

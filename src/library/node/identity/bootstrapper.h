@@ -49,7 +49,6 @@ class Bootstrapper {
   bool comparesPeers() const;
   std::string watchOtherQuorum();
   void watchOwnAddress();
-  void watchStandbyRefusal();
   std::string tryToCreate();
 
   Host& host_;
@@ -63,7 +62,6 @@ class Bootstrapper {
   std::string unlistedOwner_ = {};        // see Links; it counts until the next time
   Time ownedUntil_ = {};
   std::int64_t ticksOfObstacle_ = 0;
-  std::int64_t ticksOfRefusal_ = 0;
   std::int64_t ticksBesideQuorum_ = 0;
   std::int64_t ticksBesideOtherLog_ = 0;  // since its start
   bool hasHadLeader_ = false;             // since its start

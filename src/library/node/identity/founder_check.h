@@ -5,6 +5,7 @@
 // member stops before it takes an entry or a snapshot from one that began otherwise.
 #pragma once
 #include <cstdint>
+#include <format>
 #include <map>
 #include <optional>
 #include <string>
@@ -13,7 +14,6 @@
 #include "node/alarms.h"
 #include "node/links/links.h"
 #include "node/state/store_files.h"
-#include "node/words.h"
 
 namespace raft::node {
 
@@ -31,7 +31,7 @@ class FounderCheck {
   // Tells each new connection. Call it before any RPC is sent.
   void tick() {
     if (!own_ || (roster_.founders == 0 && !isSeeded_ && own_ != hashOfNoData)) return;
-    for (const ServerId peer : links_.connected() & links_.speaking(firstStoreProtocol)) {
+    for (const ServerId peer : links_.connected()) {
       const LinkId link = links_.to(peer);
       if (std::exchange(told_[peer], link) != link) links_.send(link, FirstStore{*own_, isSeeded_});
     }
@@ -40,30 +40,22 @@ class FounderCheck {
     heard_[peer] = store;
     if (store.isSeed || store.hash == hashOfNoData || own_ == hashOfNoData) return;
     if (!own_ || roster_.founders == 0 || *own_ == store.hash) return;
-    alarms_.set(Error::Code::StateNotFresh,
-                words("This founder and member ", peer, " began with different stores, so their ",
-                      "data may differ. Each has kept its own as a backup, store-copy-*, unless ",
-                      "it was empty. Restore the right one. If the data is equal, delete ",
-                      folder_.pathOf("store-first-*"), ", and restart."));
+    alarms_.set(
+        Error::Code::StateNotFresh,
+        std::format("This founder and member {} began with different stores, so their data may "
+                    "differ. Each has kept its own as a backup, store-copy-*, unless it was empty. "
+                    "Restore the right one. If the data is equal, delete {}, and restart.",
+                    peer, folder_.pathOf("store-first-*")));
   }
   // The next two are for a member with an empty log.
   // Why it must stop and not take this RPC. Empty if it may go on.
   std::string objectionTo(const Envelope& envelope) const {
-    if (!isSeeded_) return {};
-    const auto refusal = [&](std::string_view why) {
-      return words(folder_.pathOf(""),
-                   ": the state machine's store has data of its own, and member ", envelope.from,
-                   why, " Its data is untouched.");
-    };
     const auto heard = heard_.find(envelope.from);
-    if (heard != heard_.end() && own_ != heard->second.hash)
-      return refusal(
-          " began with a different store. Give all new members equal stores, or move this one "
-          "away.");
-    if (beginsLog(envelope) && !links_.speaking(firstStoreProtocol).contains(envelope.from))
-      return refusal(
-          " is too old to compare stores. Upgrade that member, or call snapshot() there.");
-    return {};
+    if (!isSeeded_ || heard == heard_.end() || own_ == heard->second.hash) return {};
+    return std::format(
+        "{}: the state machine's store has data of its own, and member {} began with a different "
+        "store. Give all new members equal stores, or move this one away. Its data is untouched.",
+        folder_.pathOf(""), envelope.from);
   }
   // Whether it must drop these entries, because they may be meant for another store. It then asks
   // for a snapshot, which fits any store.

@@ -24,7 +24,6 @@ bool HistoryCheck::maySend(const Envelope& envelope) {
   if (!server_.isLeader()) return true;
   if (!links_.carriesRpcsTo(envelope.to)) return false;
   Peer& peer = peers_[envelope.to];
-  if (!links_.speaks(envelope.to, historyProtocol)) peer.end = {};
   stopIfProved(envelope.to, peer);
   if (hasUnsentEntry(peer)) return false;
   peer.sentInTerm = server_.currentTerm;

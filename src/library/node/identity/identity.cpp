@@ -1,6 +1,7 @@
 #include "node/identity/identity.h"
 
 #include <algorithm>
+#include <format>
 #include <tuple>
 #include <utility>
 
@@ -27,15 +28,19 @@ bool lacksCommitOf(const Server& server, const MemberDetails& peer) {
 }
 
 std::string aboutUndoneChange(const OptionNames& names) {
-  return words("The members know of a membership change that this cluster's log lacks, so they ",
-               "were restored from copies of different times. New members may not get in. Stop ",
-               "all, run ", names.recover, " on this one, and empty the others.");
+  return std::format(
+      "The members know of a membership change that this cluster's log lacks, so they were "
+      "restored from copies of different times. New members may not get in. Stop all, run {} on "
+      "this one, and empty the others.",
+      names.recover);
 }
 
 std::string aboutLostCommits(const OptionNames& names) {
-  return words("A majority of the voters lacks entries that this member knows as committed, so ",
-               "the members were restored from copies of different times. Stop all, run ",
-               names.recover, " on the one whose data you want to keep, and empty the others.");
+  return std::format(
+      "A majority of the voters lacks entries that this member knows as committed, so the members "
+      "were restored from copies of different times. Stop all, run {} on the one whose data you "
+      "want to keep, and empty the others.",
+      names.recover);
 }
 
 }  // namespace
@@ -89,7 +94,7 @@ void Identity::tick(const std::vector<MemberRecord>& table) {
   answerAliveRequests();
   std::erase_if(watermarks_, [this](const auto& each) { return !isPresent(each.first); });
   noteProgress();
-  if (std::exchange(hasNews_, false)) links_.broadcast(watermarks(), identityProtocol);
+  if (std::exchange(hasNews_, false)) links_.broadcast(watermarks());
   if (host_.now() >= duplicateAlarmUntil_) alarms_.set(Error::Code::Duplicate, {});
   reportStalePeer();
 }
@@ -178,33 +183,33 @@ std::optional<Reason> Identity::receive(ServerId from, const Watermarks& waterma
   for (const Watermark& mark : watermarks.members) {
     if (raise(mark) && server_.leader() != from) hasNews_ = true;  // a leader tells all by itself
     if (mark.identity != roster_.self.identity || !isBelow(server_, mark)) continue;
-    links_.broadcast(StaleNotice{}, identityProtocol);
+    links_.broadcast(StaleNotice{});
     return markAsStale(
         Error::Code::Stale,
-        words("Its data directory is a stale copy, or its disk has lost writes: it ends at entry ",
-              server_.log.lastIndex(), " in term ", server_.currentTerm, ", but member ", from,
-              " knows that it had stored entry ", std::max(mark.matchIndex, mark.commitIndex),
-              " in term ", mark.term, ". ", howToUseCopy(settings_.names)));
+        std::format(
+            "Its data directory is a stale copy, or its disk has lost writes: it ends at entry {} "
+            "in term {}, but member {} knows that it had stored entry {} in term {}. {}",
+            server_.log.lastIndex(), server_.currentTerm, from,
+            std::max(mark.matchIndex, mark.commitIndex), mark.term, howToUseCopy(settings_.names)));
   }
   return std::nullopt;
 }
 
 std::optional<Reason> Identity::receive(ServerId from, const DuplicateNotice&) {
-  return markAsStale(
-      Error::Code::Duplicate,
-      words("Member ", from, " refuses it: another process is running as member ", server_.id,
-            ", so this data directory is a copy. ", howToUseCopy(settings_.names)));
+  return markAsStale(Error::Code::Duplicate,
+                     std::format("Member {} refuses it: another process is running as member {}, "
+                                 "so this data directory is a copy. {}",
+                                 from, server_.id, howToUseCopy(settings_.names)));
 }
 
 std::optional<Reason> Identity::receive(ServerId, const RetireNotice& notice) {
-  links_.broadcast(notice, retirementProtocol);
+  links_.broadcast(notice);
   return markAsStale(
       Error::Code::Stale,
-      words("A recovery or restore has retired its cluster, and the successor runs at ",
-            notice.successor,
-            ". To join that, start with an empty data directory. Keep this one: it may have ",
-            "writes that the successor lacks. To read them, run ", settings_.names.recover,
-            " on a copy."));
+      std::format("A recovery or restore has retired its cluster, and the successor runs at {}. To "
+                  "join that, start with an empty data directory. Keep this one: it may have "
+                  "writes that the successor lacks. To read them, run {} on a copy.",
+                  notice.successor, settings_.names.recover));
 }
 
 std::optional<Reason> Identity::receive(ServerId from, const StaleNotice&) {
@@ -213,15 +218,15 @@ std::optional<Reason> Identity::receive(ServerId from, const StaleNotice&) {
 }
 
 std::optional<Reason> Identity::receive(ServerId from, const AheadNotice&) {
-  links_.broadcast(StaleNotice{}, identityProtocol);
+  links_.broadcast(StaleNotice{});
   return markAsStale(
       Error::Code::Stale,
-      words("Its data directory is ahead of the cluster: it has entries that the leader, ",
-            "member ", from, ", lacks or contradicts. Another member runs from an earlier ",
-            "copy, or has lost writes, so this may be the last copy of acknowledged writes. ",
-            "To keep the others' data, replace this member (", settings_.names.manual,
-            ", \"Replace a member\"). To keep this directory's, ", "stop the others, and run ",
-            settings_.names.recover, " on it."));
+      std::format("Its data directory is ahead of the cluster: it has entries that the leader, "
+                  "member {}, lacks or contradicts. Another member runs from an earlier copy, or "
+                  "has lost writes, so this may be the last copy of acknowledged writes. To keep "
+                  "the others' data, replace this member ({}, \"Replace a member\"). To keep this "
+                  "directory's, stop the others, and run {} on it.",
+                  from, settings_.names.manual, settings_.names.recover));
 }
 
 std::optional<Reason> Identity::receive(ServerId from, const MemberDetails& details) {
@@ -231,11 +236,11 @@ std::optional<Reason> Identity::receive(ServerId from, const MemberDetails& deta
   if (details.commitIndex <= server_.log.lastIndex() ||
       server_.configuration.allVoters() != ServerSet{server_.id})
     return std::nullopt;
-  links_.broadcast(StaleNotice{}, identityProtocol);
-  return markAsStale(
-      Error::Code::Stale,
-      words("Its data directory is a stale copy, from when it was the only voter: member ", from,
-            " has later entries. ", howToUseCopy(settings_.names)));
+  links_.broadcast(StaleNotice{});
+  return markAsStale(Error::Code::Stale,
+                     std::format("Its data directory is a stale copy, from when it was the only "
+                                 "voter: member {} has later entries. {}",
+                                 from, howToUseCopy(settings_.names)));
 }
 
 // Nothing is committed without the only voter, so it has admitted every member. A copy from that
@@ -249,10 +254,12 @@ std::optional<Reason> Identity::checkOnlyVoter(const std::vector<MemberRecord>& 
   if (!isTableCurrent) return std::nullopt;
   for (const ServerId peer : links_.connected()) {
     if (machine::find(table, peer) != nullptr) continue;
-    links_.broadcast(StaleNotice{}, identityProtocol);
-    return markAsStale(Error::Code::Stale,
-                       words("Its data directory is a stale copy, from before member ", peer,
-                             " joined the cluster. ", howToUseCopy(settings_.names)));
+    links_.broadcast(StaleNotice{});
+    return markAsStale(
+        Error::Code::Stale,
+        std::format(
+            "Its data directory is a stale copy, from before member {} joined the cluster. {}",
+            peer, howToUseCopy(settings_.names)));
   }
   return std::nullopt;
 }
@@ -267,9 +274,9 @@ Reason Identity::markAsStale(Error::Code code, std::string text) {
 void Identity::onDuplicateFound(const MemberRecord& duplicate) {
   duplicateAlarmUntil_ = host_.now() + timeoutsOfDuplicateAlarm * settings_.electionTimeout;
   alarms_.set(Error::Code::Duplicate,
-              words("This member has refused a second process of member ", duplicate.id, " at ",
-                    duplicate.address,
-                    ", which has a copy of its data directory. Do not start that copy again."));
+              std::format("This member has refused a second process of member {} at {}, which has "
+                          "a copy of its data directory. Do not start that copy again.",
+                          duplicate.id, duplicate.address));
 }
 
 // The alarm ends when the member is removed, or has returned with its latest folder.
@@ -281,13 +288,12 @@ void Identity::reportStalePeer() {
            (each.second < since && links_.answering().contains(each.first));
   });
   if (stalePeers_.empty()) return alarms_.set(Error::Code::Stale, {});
-  alarms_.set(
-      Error::Code::Stale,
-      words("Member ", stalePeers_.begin()->first,
-            " has stopped, because its data directory is a stale copy, or ahead of the cluster. "
-            "Keep that directory: if it is ahead, it may have the last copy of acknowledged "
-            "writes. That member's log tells which, and what to do (",
-            settings_.names.manual, ", \"Cloned and stale volumes\")."));
+  alarms_.set(Error::Code::Stale,
+              std::format("Member {} has stopped, because its data directory is a stale copy, or "
+                          "ahead of the cluster. Keep that directory: if it is ahead, it may have "
+                          "the last copy of acknowledged writes. That member's log tells which, "
+                          "and what to do ({}, \"Cloned and stale volumes\").",
+                          stalePeers_.begin()->first, settings_.names.manual));
 }
 
 }  // namespace raft::node

@@ -1,6 +1,9 @@
 #include "node/identity/identity_guard.h"
 
+#include <format>
 #include <utility>
+
+#include "node/words.h"
 
 namespace raft::node {
 
@@ -23,7 +26,7 @@ void IdentityGuard::closeIfExcluded() {
   const MachineVersion known = node_.links.ownVersions().known;
   if (node_.roster.self.state == MemberRecord::State::Removed) {
     node_.close({Error::Code::Removed,
-                 words("Member ", node_.server.id, " was removed from its cluster.")});
+                 std::format("Member {} was removed from its cluster.", node_.server.id)});
   } else if (bootstrapper.isRestoreDue()) {
     node_.close({Error::Code::RestoreDue, "All members are empty, so it restores the backup now."});
   } else if (bootstrapper.mustYieldId()) {
@@ -41,11 +44,12 @@ void IdentityGuard::yieldId() {
     node_.roster.self.state = node_.roster.members.front().state = MemberRecord::State::Removed;
     identity.saveIfChanged();
   }
-  node_.close({Error::Code::Replaced,
-               words("This member has ",
-                     isAlone ? "bootstrapped its cluster a second time" : "an empty log", ", and ",
-                     node_.links.rejectionReason(), ". ",
-                     (isAlone ? howToResolveSecondFounding : howToReplace)(node_.settings.names))});
+  node_.close(
+      {Error::Code::Replaced,
+       std::format("This member has {}, and {}. {}",
+                   isAlone ? "bootstrapped its cluster a second time" : "an empty log",
+                   node_.links.rejectionReason(),
+                   (isAlone ? howToResolveSecondFounding : howToReplace)(node_.settings.names))});
 }
 
 void IdentityGuard::closeIfStale() {

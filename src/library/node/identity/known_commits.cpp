@@ -26,7 +26,7 @@ void KnownCommits::onStep(const Effects& effects) {
 
 void KnownCommits::onSend(const Envelope& envelope) {
   const auto* install = std::get_if<InstallSnapshot::Request>(&envelope.message);
-  if (install == nullptr || !links_.speaks(envelope.to, commitsProtocol)) return;
+  if (install == nullptr) return;
   const LinkId link = links_.to(envelope.to);
   const std::tuple offer(link, install->term, install->lastIncludedIndex);
   if (std::exchange(reported_[envelope.to], offer) == offer) return;

@@ -58,7 +58,6 @@ PeerHistories::PeerHistories(const Server& server, Links& links, const KnownComm
 void PeerHistories::receive(ServerId from, const FirstLogEnd& end) {
   Peer& peer = peers_[from];
   if (peer.end != end) peer = {end};
-  if (!links_.speaks(from, comparingProtocol)) return;
   links_.send(links_.to(from), HistoryReport{commits_.history().entries(), lastTime_});
   sendHash(from, peer);
 }
@@ -105,13 +104,13 @@ void PeerHistories::sendHash(ServerId id, Peer& peer) {
   peer.hashedInTerm = leadersTerm;
   const Log& log = server_.log;
   const Index index = peer_histories::lastCommandUpTo(log, peer.end.index);
-  if (!links_.speaks(id, comparingProtocol) || !peer_histories::hasCommandAt(log, index)) return;
+  if (!peer_histories::hasCommandAt(log, index)) return;
   const std::uint64_t hash = peer_histories::hashOfCommand(log[index]);
   links_.send(links_.to(id), EntryHash{{index, log.term(index)}, hash, leadersTerm});
 }
 
 ServerSet PeerHistories::withOtherHistory() const {
-  return those(links_.speaking(comparingProtocol), [this](ServerId id) {
+  return those(links_.connected(), [this](ServerId id) {
     return peers_.contains(id) && peers_.at(id).hasOtherHistory;
   });
 }
@@ -120,7 +119,7 @@ bool PeerHistories::isAnyBeyond(Term term) const {
   const auto isBeyond = [&](ServerId id) {
     return peers_.contains(id) && peers_.at(id).end.term > term;
   };
-  return !those(links_.speaking(comparingProtocol) - withOtherHistory(), isBeyond).empty();
+  return !those(links_.connected() - withOtherHistory(), isBeyond).empty();
 }
 
 }  // namespace raft::node

@@ -29,8 +29,7 @@ class PeerHistories {
 
   // The connected peers that are of another history.
   ServerSet withOtherHistory() const;
-  // Whether one of the rest has started with an entry of a later term. Earlier releases tell too
-  // little to count.
+  // Whether one of the rest has started with an entry of a later term.
   bool isAnyBeyond(Term term) const;
 
  private:

@@ -33,8 +33,7 @@ void CommitAnnouncer::tick(bool hasCalls) {
   const ServerId leader = server_.leader().value_or(0);
   const auto& hasWatchers = host_.serviceSettings.hasWatchers;
   const bool hasClients = hasCalls || (hasWatchers && hasWatchers());
-  if (hasClients && links_.speaks(leader, noticeProtocol))
-    links_.send(links_.to(leader), NoticeRequest{});
+  if (hasClients) links_.send(links_.to(leader), NoticeRequest{});
 }
 
 void CommitAnnouncer::keepAlive() {
@@ -44,7 +43,7 @@ void CommitAnnouncer::keepAlive() {
     const Progress& progress = leader->of(peer);
     const Index known =
         std::clamp(progress.matchIndex, server_.log.baseIndex(), server_.commitIndex);
-    notify(peer, known, progress.beyond.since);
+    notify(peer, known);
   }
   links_.flush();
 }
@@ -64,14 +63,9 @@ bool CommitAnnouncer::areQuick(Index first, Index last) const {
   return true;
 }
 
-// An earlier release gets a heartbeat. Its round is the oldest in which that peer's answer counts.
-void CommitAnnouncer::notify(ServerId peer, Index known, Round round) {
+void CommitAnnouncer::notify(ServerId peer, Index known) {
   if (!links_.carriesRpcsTo(peer)) return;
-  const CommitNotice notice{server_.currentTerm, known, server_.log.term(known)};
-  if (links_.speaks(peer, noticeProtocol)) return links_.send(links_.to(peer), notice);
-  AppendEntries::Request heartbeat = notice.asHeartbeatOf(server_.id);
-  heartbeat.round = round;
-  links_.send(Envelope{server_.id, peer, std::move(heartbeat)});
+  links_.send(links_.to(peer), CommitNotice{server_.currentTerm, known, server_.log.term(known)});
 }
 
 // A notice follows the entries that are in flight on the connection.
@@ -82,11 +76,10 @@ void CommitAnnouncer::send(const Leader& leader) {
     const Index known = std::min(announced_, last);
     Audience& audience = audiences_[peer];
     if (known <= audience.told || known < server_.log.baseIndex()) continue;
-    const bool isNeeded = audience.told < lastSlow_ || !links_.speaks(peer, noticeProtocol) ||
-                          host_.now() < audience.hasClientsUntil;
+    const bool isNeeded = audience.told < lastSlow_ || host_.now() < audience.hasClientsUntil;
     if (!isNeeded) continue;
     audience.told = known;
-    notify(peer, known, progress.beyond.since);
+    notify(peer, known);
     if (progress.beyond.isUnderWay() && std::min(known, lastSlow_) > announcedBefore_)
       sentAfter_.emplace(peer, last);
   }

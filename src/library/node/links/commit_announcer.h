@@ -39,7 +39,7 @@ class CommitAnnouncer {
 
   bool areQuick(Index first, Index last) const;
   void send(const Leader& leader);
-  void notify(ServerId peer, Index known, Round round);
+  void notify(ServerId peer, Index known);
   bool isDelayed(const Leader& leader) const;
 
   Host& host_;

@@ -1,8 +1,7 @@
 #include "node/links/handshake.h"
 
+#include <format>
 #include <utility>
-
-#include "node/words.h"
 
 namespace raft::node {
 
@@ -10,9 +9,11 @@ namespace {
 
 // The two sides sign different texts, so that one's proof is of no use as the other's.
 std::string diallerText(std::uint64_t identity, std::string_view nonce) {
-  return words("raftlab dialler ", identity, " ", nonce);
+  return std::format("raftlab dialler {} {}", identity, nonce);
 }
-std::string acceptorText(std::string_view nonce) { return words("raftlab acceptor ", nonce); }
+std::string acceptorText(std::string_view nonce) {
+  return std::format("raftlab acceptor {}", nonce);
+}
 
 // A nonce allows one attempt, so the time of this comparison tells nothing of use.
 Proof proofOf(Host& host, std::string_view signature, const std::string& text) {
@@ -37,9 +38,9 @@ Handshake::Next Handshake::receive(const Hello& hello) {
     refuse();
     return Next::Close;
   }
-  if (isFirst && role_ == Role::Dialler) report();  // the peer's protocol is known now
+  if (isFirst && role_ == Role::Dialler) report();
   const bool asksForProof = isFirst && role_ == Role::Acceptor && context_.host.hasPassword() &&
-                            hello.version >= passwordProtocol && !isBare(hello) &&
+                            hasCommonProtocol(hello) && !isBare(hello) &&
                             !isOfOtherCluster(context_.roster, hello);
   if (!asksForProof) return awaitProcess();
   state_ = State::Challenging;
@@ -48,9 +49,9 @@ Handshake::Next Handshake::receive(const Hello& hello) {
   return Next::Wait;
 }
 
-// The ProcessReport tells a member from its copy. It follows once the sender knows our protocol.
+// The ProcessReport tells a member from its copy. It follows once the sender has our Hello.
 Handshake::Next Handshake::awaitProcess() {
-  if (isPeer() || process_ || hello_.version < identityProtocol ||
+  if (isPeer() || process_ || !hasCommonProtocol(hello_) ||
       !claimsToBeMember(context_.roster, hello_))
     return Next::Decide;
   state_ = State::Claiming;
@@ -96,12 +97,10 @@ Handshake::Next Handshake::receive(const ProcessReport& process) {
   return Next::Decide;
 }
 
-// Under TLS, the certificate must do in two cases. An earlier release asks for no password, and so
-// proves none. And released settings let an empty member without any password join.
+// Under TLS, an empty member without any password joins by its certificate.
 Proof Handshake::proof() const {
-  const bool isEarlier = role_ == Role::Dialler && hello_.version < tlsPasswordProtocol;
   const bool hasNone = wasEmpty_ && proof_ == Proof::None;
-  return (isEarlier || hasNone) && context_.host.checksCertificates() ? Proof::Given : proof_;
+  return hasNone && context_.host.checksCertificates() ? Proof::Given : proof_;
 }
 
 void Handshake::conclude(Admission::Kind verdict) {
@@ -116,8 +115,8 @@ void Handshake::conclude(Admission::Kind verdict) {
     case Kind::Refused:
     case Kind::Replaced: refuse();
   }
-  const bool isStranger =
-      verdict == Kind::Deferred || hello_.from.identity == 0 || isOfOtherCluster(roster, hello_);
+  const bool isStranger = verdict == Kind::Deferred || hello_.from.identity == 0 ||
+                          isOfOtherCluster(roster, hello_) || !hasCommonProtocol(hello_);
   // A peer must know this member's id before any other packet.
   if (!hasGreeted() || (isPeer() && greetedAs_ != roster.self.id))
     greet(isStranger ? anonymousHelloOf(roster) : helloOf(roster));
@@ -126,29 +125,22 @@ void Handshake::conclude(Admission::Kind verdict) {
 void Handshake::refusePassword() {
   refuse();
   if (hello_.from.identity == 0) return;  // a probe, which has its answer
-  if (hello_.version >= passwordProtocol) {
-    packets_.emplace_back(PasswordResult{.isRefused = true});
-  } else if (!hasGreeted()) {
-    Hello tooNew = anonymousHelloOf(context_.roster);  // so that the other side logs a reason
-    tooNew.oldestVersion = passwordProtocol;
-    packets_.emplace_back(tooNew);
-  }
+  packets_.emplace_back(PasswordResult{.isRefused = true});
 }
 
 void Handshake::greetAgain() {
   if (hasGreeted() && !isRefused()) greet(helloOf(context_.roster));
 }
 
-// An earlier release would admit a standby as any other member, and give it a vote.
-void Handshake::greet(Hello hello) {
-  if (context_.asksAsStandby()) hello.oldestVersion = standbyProtocol;
+void Handshake::greet(const Hello& hello) {
   packets_.emplace_back(hello);
   greetedAs_ = hello.from.id;
   report();
 }
 
+// A dialler waits for the acceptor's Hello, since an acceptor takes no report during its challenge.
 void Handshake::report() {
-  for (Packet& packet : context_.reports(hello_.version)) packets_.push_back(std::move(packet));
+  if (hasCommonProtocol(hello_)) packets_.append_range(context_.reports());
 }
 
 std::vector<Packet> Handshake::takePackets() { return std::exchange(packets_, {}); }

@@ -10,7 +10,7 @@
 //   ProcessReport, ...   <->     ProcessReport, ...
 //
 // The password never crosses the network. Whoever merely connects learns no identity. Whoever is
-// dialled does: earlier releases expect the dialler's Hello first.
+// dialled does, since the dialler's Hello comes first.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -48,11 +48,7 @@ class Handshake {
   struct Context {
     Host& host;
     const Roster& roster;
-    // The packets that follow each Hello, for a peer with that protocol.
-    std::function<std::vector<Packet>(std::uint32_t protocol)> reports;
-    bool hasStandbyOption = false;
-
-    bool asksAsStandby() const { return hasStandbyOption && roster.self.id == ServerId{0}; }
+    std::function<std::vector<Packet>()> reports;  // the packets that follow each Hello
   };
 
   // The context must outlive it.
@@ -79,14 +75,14 @@ class Handshake {
   bool hasGreeted() const { return greetedAs_.has_value(); }
   // Whether the other side has sent a Hello or a challenge.
   bool hasAnswer() const { return state_ != State::Opening || proof_ != Proof::None; }
-  // The last one. Before the first, it is anonymous and has the oldest protocol.
+  // The last one. Before the first, it is anonymous and has no protocol.
   const Hello& hello() const { return hello_; }
   Proof proof() const;
   const std::optional<ProcessReport>& process() const { return process_; }
 
  private:
   Next awaitProcess();
-  void greet(Hello hello);
+  void greet(const Hello& hello);
   void report();
   void refusePassword();
 
@@ -96,7 +92,7 @@ class Handshake {
   Proof proof_ = Proof::None;
   bool wasEmpty_ = false;   // the other side had no id in its first Hello
   std::string nonce_ = {};  // the other side must sign this
-  Hello hello_ = {.version = oldestProtocolVersion};
+  Hello hello_ = {.version = 0};
   std::optional<ProcessReport> process_ = {};
   std::optional<ServerId> greetedAs_ = {};  // this member's id in its last Hello
   std::vector<Packet> packets_ = {};

@@ -29,10 +29,7 @@ struct Side final : IdleHost {
   std::string password;
   bool hasTls = false;
   Roster roster;
-  Handshake::Context context{*this, roster, [](std::uint32_t protocol) {
-                               return std::vector<Packet>(protocol >= identityProtocol,
-                                                          ProcessReport{});
-                             }};
+  Handshake::Context context{*this, roster, [] { return std::vector<Packet>{ProcessReport{}}; }};
 };
 
 // Passes packets on until one calls for more than waiting.
@@ -119,13 +116,27 @@ TEST(Handshake, APacketOutOfPlaceClosesTheConnection) {
   EXPECT_EQ(acceptor.receive(Hello{.from = {.identity = 9}}), Next::Close);
 }
 
-TEST(Handshake, UnderTlsOnlyAnEarlierReleaseNeedNotAskForThePassword) {
+TEST(Handshake, UnderTlsTheAcceptorMustProveThePasswordToo) {
   Side a("a:1", "one");
   a.hasTls = true;
-  for (const std::uint32_t version : {tlsPasswordProtocol - 1, tlsPasswordProtocol}) {
-    Handshake dialler(a.context, Role::Dialler);
-    dialler.receive(Hello{.version = version, .from = {.id = 2}});
-    EXPECT_EQ(dialler.proof() == Proof::Given, version < tlsPasswordProtocol);
+  Handshake dialler(a.context, Role::Dialler);
+  dialler.receive(Hello{.from = {.id = 2}});
+  EXPECT_EQ(dialler.proof(), Proof::None);
+}
+
+TEST(Handshake, AnotherProtocolGetsOnlyAnAnonymousHello) {
+  Side a("a:1", "one");
+  Side b("b:1", "one");
+  ASSERT_TRUE(mergeHello(b.roster, helloOf(a.roster)));
+  for (const std::uint32_t version : {oldestProtocolVersion - 1, protocolVersion + 1}) {
+    Hello hello = helloOf(a.roster);
+    hello.version = hello.oldestVersion = version;
+    Handshake acceptor(b.context, Role::Acceptor);
+    ASSERT_EQ(acceptor.receive(hello), Next::Decide);
+    acceptor.conclude(Verdict::Refused);
+    const std::vector<Packet> packets = acceptor.takePackets();
+    ASSERT_EQ(packets.size(), 1U);
+    EXPECT_TRUE(isBare(std::get<Hello>(packets[0])));
   }
 }
 

@@ -1,13 +1,13 @@
 #include "node/links/last_addresses.h"
 
 #include <algorithm>
+#include <format>
 #include <ranges>
 #include <tuple>
 #include <utility>
 
 #include "node/directory/file_kinds.h"
 #include "node/limits.h"
-#include "node/words.h"
 #include "wal/format.h"
 
 namespace raft::node {
@@ -19,8 +19,8 @@ bool hasHostName(std::string_view address) {
 }
 
 std::string withIp(const std::string& address, const std::string& ip) {
-  return words(ip.contains(':') ? words("[", ip, "]") : ip, ":",
-               address.substr(address.rfind(':') + 1));
+  return std::format("{}:{}", ip.contains(':') ? std::format("[{}]", ip) : ip,
+                     address.substr(address.rfind(':') + 1));
 }
 
 }  // namespace
@@ -79,7 +79,7 @@ void LastAddresses::save() {
   isSaving_ = isSaved_ = true;
   std::string text;
   for (const auto& [address, seen] : numerics_) {
-    for (const std::string& numeric : seen) text += words(address, " ", numeric, "\n");
+    for (const std::string& numeric : seen) text += std::format("{} {}\n", address, numeric);
   }
   const auto work = [this, text] {
     const auto file = wal::NewFile::create(folder_, fileName(FileKind::Addresses));

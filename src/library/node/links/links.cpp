@@ -126,7 +126,7 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
       if constexpr (std::same_as<Kind, FirstLogEnd>) link.hasFirstLogEnd = true;
       if constexpr (std::same_as<Kind, AliveResponse>) onAlive(link, it.requestId);
       if constexpr (std::same_as<Kind, Predecessors>) {
-        if (succession_.learn(it)) broadcast(it, retirementProtocol);
+        if (succession_.learn(it)) broadcast(it);
       }
       return deliver(id, link.peer().id, *packet);
     }
@@ -135,16 +135,11 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
 }
 
 // The clock precedes any vote, so a new leader knows the clocks of a majority.
-std::vector<Packet> Links::reportsFor(std::uint32_t protocol) const {
-  std::vector<Packet> reports;
-  if (protocol >= standbyProtocol && handshakes_.asksAsStandby())
-    reports.emplace_back(StandbyRequest{});
-  if (protocol >= identityProtocol) reports.emplace_back(process_);
-  if (protocol >= versionedProtocol) reports.emplace_back(ownVersions());
-  if (protocol < clockProtocol) return reports;
-  const Time now = host_.now();
-  reports.emplace_back(clockReport(host_.wallTime(), now));
-  return reports;
+std::vector<Packet> Links::reports() const {
+  std::vector<Packet> all = {process_, ownVersions(), clockReport(host_.wallTime(), host_.now())};
+  if (settings_.standby && roster_.self.id == ServerId{0})
+    all.insert(all.begin(), StandbyRequest{});
+  return all;
 }
 
 VersionReport Links::ownVersions() const {
@@ -156,7 +151,7 @@ VersionReport Links::ownVersions() const {
 std::optional<VersionReport> Links::versionsOf(ServerId member) const {
   if (member == roster_.self.id) return ownVersions();
   const auto found = links_.find(to(member));
-  return found == links_.end() ? std::nullopt : found->second.announced();
+  return found == links_.end() ? std::nullopt : found->second.versions;
 }
 
 MachineVersion Links::versionToJoin() const {
@@ -228,7 +223,7 @@ LinkId Links::to(ServerId peer) const {
 
 bool Links::carriesRpcsTo(ServerId peer) const {
   const auto found = links_.find(to(peer));
-  return found != links_.end() && found->second.carriesRpcs();
+  return found != links_.end() && found->second.hasFirstLogEnd;
 }
 
 ServerSet Links::connected() const {
@@ -256,9 +251,7 @@ std::vector<MemberRecord> Links::newcomers() const {
   std::vector<MemberRecord> all;
   if (!contacts_.mayAdmit()) return all;
   for (const auto& [id, link] : links_) {
-    const std::optional<VersionReport> versions = link.announced();
-    const bool isAble =
-        link.speaks(oldestProtocolOf(roster_)) && versions && versions->known >= roster_.version;
+    const bool isAble = link.versions && link.versions->known >= roster_.version;
     if (link.isNewcomer() && isAble) all.push_back(link.peer());
   }
   return all;
@@ -268,7 +261,7 @@ MachineVersion Links::versionOfNewcomers() const {
   MachineVersion lowest = knownVersion_;
   for (const auto& [id, link] : links_) {
     if (link.isNewcomer())
-      lowest = std::min(lowest, link.announced().value_or(VersionReport()).allowed);
+      lowest = std::min(lowest, link.versions.value_or(VersionReport()).allowed);
   }
   return lowest;
 }
@@ -281,7 +274,7 @@ void Links::send(LinkId id, const Packet& packet) {
 
 void Links::send(const Envelope& envelope) {
   const auto found = links_.find(to(envelope.to));
-  if (found == links_.end() || !found->second.carriesRpcs()) return;
+  if (found == links_.end() || !found->second.hasFirstLogEnd) return;
   Link& link = found->second;
   RAFT_ASSERT(link.handshake.isPeer() && link.peer().id == envelope.to,
               "a message goes to an accepted process of its member");
@@ -316,17 +309,8 @@ void Links::excuseSilence(Duration stall) {
   for (auto& [id, link] : links_) link.lastReceivedAt = std::min(now, link.lastReceivedAt + stall);
 }
 
-ServerSet Links::speaking(std::uint32_t protocol) const {
-  return those(connected(), [&](ServerId peer) { return speaks(peer, protocol); });
-}
-
-bool Links::speaks(ServerId peer, std::uint32_t protocol) const {
-  const auto found = links_.find(to(peer));
-  return found != links_.end() && found->second.speaks(protocol);
-}
-
-void Links::broadcast(const Packet& packet, std::uint32_t protocol) {
-  for (const ServerId peer : speaking(protocol)) send(to(peer), packet);
+void Links::broadcast(const Packet& packet) {
+  for (const auto& [peer, link] : sendLinks_) send(link, packet);
 }
 
 void Links::flush() {

@@ -67,9 +67,6 @@ class Links {
   bool isOfAnsweringPeer(LinkId id) const;
   // The member from which a large frame is arriving on that connection.
   std::optional<ServerId> largeFrameFrom(LinkId id) const;
-  // The connected members that speak this version of the protocol.
-  ServerSet speaking(std::uint32_t protocol) const;
-  bool speaks(ServerId peer, std::uint32_t protocol) const;
   // What this member, or a connected one, has announced. Nothing for all others.
   std::optional<VersionReport> versionsOf(ServerId member) const;
   VersionReport ownVersions() const;
@@ -79,10 +76,6 @@ class Links {
   // cluster answers.
   std::vector<MemberRecord> newcomers() const;
   bool asksAsStandby(const MemberRecord& newcomer) const;
-  // Tells each such newcomer why it is not admitted. `why` runs only if there is one.
-  void refuseStandbys(const std::function<std::string()>& why);
-  // For a standby that is not admitted: the reason, if a member has one.
-  std::string standbyRefusal() const;
   // The highest version that all of those that ask allow.
   MachineVersion versionOfNewcomers() const;
   // Only a connection that this member has dialled shows who is at an address.
@@ -116,8 +109,8 @@ class Links {
   void onAppendResponse(ServerId peer, const AppendEntries::Response& response) {
     sentEntries_[peer].onResponse(response);
   }
-  // Sends it to the connected members that speak this version of the protocol.
-  void broadcast(const Packet& packet, std::uint32_t protocol);
+  // Sends it to the connected members.
+  void broadcast(const Packet& packet);
   // Passes the buffered packets to the host.
   void flush();
   // Sends the changed roster to all peers, and stops talking to those that it now excludes.
@@ -144,25 +137,18 @@ class Links {
     bool hasFirstLogEnd = false;
     bool hasQuorum = false;  // it has answered a dial with a QuorumNotice
     bool asksAsStandby = false;
-    std::string standbyRefusal = {};  // the last one that either side has sent
-    std::string in = {};              // an incomplete frame
+    std::string in = {};  // an incomplete frame
     std::string out = {};
 
     // These packets may come before a verdict.
     void note(const VersionReport& it) { versions = it; }
     void note(const StandbyRequest&) { asksAsStandby = true; }
-    void note(const StandbyRefusal& it) { standbyRefusal = it.why.substr(0, maxProblemBytes); }
     void note(const auto&) {}
 
     const MemberRecord& peer() const { return handshake.hello().from; }
-    bool speaks(std::uint32_t protocol) const { return handshake.hello().version >= protocol; }
     bool isProbe() const { return handshake.role() == Handshake::Role::Prober; }
     bool isWaiting() const { return handshake.state() == Handshake::State::Waiting; }
     bool isNewcomer() const { return handshake.state() == Handshake::State::Newcomer; }
-    bool carriesRpcs() const { return hasFirstLogEnd || !speaks(historyProtocol); }
-    std::optional<VersionReport> announced() const {
-      return speaks(versionedProtocol) ? versions : VersionReport{};
-    }
   };
   struct OtherQuorum {
     std::string address = {};  // as that process names it
@@ -174,7 +160,7 @@ class Links {
   };
 
   bool handleFrame(LinkId id, Link& link, std::string_view body, const Deliver& deliver);
-  std::vector<Packet> reportsFor(std::uint32_t protocol) const;
+  std::vector<Packet> reports() const;
   void close(LinkId id, const std::string& why);
   Duration silenceOf(ServerId peer) const;
   void selectSendLinks();
@@ -219,8 +205,7 @@ class Links {
   Random random_;
   const Callbacks callbacks_;
   const ProcessReport process_;
-  const Handshake::Context handshakes_{host_, roster_, std::bind_front(&Links::reportsFor, this),
-                                       settings_.standby};
+  const Handshake::Context handshakes_{host_, roster_, std::bind_front(&Links::reports, this)};
   const Time startedAt_ = host_.now();
   std::map<ServerId, Time> lastHeardAt_ = {};
   LinkId lastId_ = 0;

@@ -1,11 +1,11 @@
 // Gives each handshake its verdict, from what all connections show together.
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "machine/replicated.h"
 #include "node/limits.h"
 #include "node/links/links.h"
-#include "node/words.h"
 
 namespace raft::node {
 
@@ -18,8 +18,8 @@ std::string printableAddressOf(const Hello& hello) {
   return isPrintableAddress(hello.from.address) ? hello.from.address : "";
 }
 
-// Whether the first is a peer, and the second another process of that member. The processes of an
-// earlier release differ only by their addresses.
+// Whether the first is a peer, and the second another process of that member. A process that has
+// yet to send its report differs only by its address.
 bool areRivals(const Handshake& accepted, const Handshake& claimant) {
   const MemberRecord& peer = accepted.hello().from;
   if (!accepted.isPeer() || peer.id != claimant.hello().from.id) return false;
@@ -34,7 +34,7 @@ void Links::noteHello(Link& link, const Hello& hello) {
   if (isOfOtherCluster(roster_, hello)) onOtherCluster(hello, link);
   const bool isCall =
       link.dialledAddress.empty() && link.handshake.state() == Handshake::State::Opening;
-  if (isCall && hello.cluster == roster_.cluster && hello.version >= quorumProtocol &&
+  if (isCall && hello.cluster == roster_.cluster && hasCommonProtocol(hello) &&
       callbacks_.hasQuorum())
     append(link, QuorumNotice{roster_.cluster});
   if (!link.dialledAddress.empty())
@@ -95,7 +95,7 @@ void Links::decide(LinkId id, Link& link) {
       disputesOwnId(roster_, hello))
     noteDispute(hello);
   if (admission.kind == Kind::Replaced) {
-    rejectionReason_ = words(address, " refuses it: ", admission.why);
+    rejectionReason_ = std::format("{} refuses it: {}", address, admission.why);
     rejectedUntil_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
   }
   selectSendLinks();
@@ -124,10 +124,9 @@ void Links::onNewPeer(LinkId id, Link& link) {
   const auto used = links_.find(to(peer.id));
   if (used == links_.end() || used->second.lastReceivedAt <= link.lastReceivedAt)
     sendLinks_[peer.id] = id;
-  if (link.speaks(identityProtocol)) send(id, callbacks_.watermarks());
-  if (link.speaks(historyProtocol)) send(id, callbacks_.firstLogEnd());
-  if (link.speaks(retirementProtocol) && !succession_.predecessors().members.empty())
-    send(id, succession_.predecessors());
+  send(id, callbacks_.watermarks());
+  send(id, callbacks_.firstLogEnd());
+  if (!succession_.predecessors().members.empty()) send(id, succession_.predecessors());
   for (const auto& [otherId, other] : links_) {  // a copy may have come first
     const bool isClaim = other.handshake.state() == Handshake::State::Deferred &&
                          claimsToBeMember(roster_, other.handshake.hello());
@@ -145,11 +144,7 @@ void Links::onDeferred(LinkId id, const Link& link) {
         "this member is empty, and has not found that cluster at a listed address"});
   }
   if (claimsToBeMember(roster_, link.handshake.hello())) deferredMembers_.insert(claimed.id);
-  const LinkId rival = answeringRivalOf(link);
-  if (rival == 0) return;
-  if (links_.at(rival).speaks(identityProtocol)) return send(rival, AliveRequest{id});
-  reportOnce(event::PeerRefused{claimed.address,
-                                words("member ", claimed.id, " answers at another address")});
+  send(answeringRivalOf(link), AliveRequest{id});
 }
 
 LinkId Links::answeringRivalOf(const Link& claimant) const {
@@ -173,8 +168,9 @@ void Links::onAlive(const Link& first, LinkId secondId) {
   const bool isEarlier = one && other && other->start < one->start;
   if (other) append(second, isEarlier ? Packet(callbacks_.watermarks()) : DuplicateNotice{});
   if (!isEarlier) callbacks_.duplicateFound(second.peer());
-  reportOnce(event::PeerRefused{second.peer().address,
-                                words("another process of member ", second.peer().id, " answers")});
+  reportOnce(
+      event::PeerRefused{second.peer().address,
+                         std::format("another process of member {} answers", second.peer().id)});
 }
 
 // A deferred connection has lost packets, so it is closed, and the next one is accepted.
@@ -200,8 +196,7 @@ void Links::broadcastHello() {
     handshake.greetAgain();
     const MemberRecord* member = machine::find(roster_.members, link.peer().id);
     const bool isGone = member && (isRemoved(*member) || member->identity != link.peer().identity);
-    if (handshake.isPeer() && (isGone || !link.speaks(oldestProtocolOf(roster_))))
-      handshake.refuse();
+    if (handshake.isPeer() && isGone) handshake.refuse();
     sendHandshake(link);
     const bool hasDialledEmpty = !link.dialledAddress.empty() && link.peer().id == ServerId{0};
     if (link.isWaiting() && roster_.self.id != ServerId{0} && !hasDialledEmpty) decide(id, link);
@@ -262,26 +257,6 @@ bool Links::asksAsStandby(const MemberRecord& newcomer) const {
   return std::ranges::any_of(links_, [&](const auto& it) {
     return it.second.asksAsStandby && it.second.peer().identity == newcomer.identity;
   });
-}
-
-void Links::refuseStandbys(const std::function<std::string()>& why) {
-  for (auto& [id, link] : links_) {
-    if (!link.isNewcomer() || !link.asksAsStandby) continue;
-    const std::string reason = why();
-    if (std::exchange(link.standbyRefusal, reason) == reason) continue;
-    append(link, StandbyRefusal{reason});
-    if (!reason.empty())
-      reportOnce(event::PeerRefused{link.peer().address, "it is a standby, but " + reason});
-  }
-}
-
-std::string Links::standbyRefusal() const {
-  for (const auto& [id, link] : links_) {
-    if (!handshakes_.asksAsStandby() || !link.isWaiting()) continue;
-    if (!link.speaks(standbyProtocol)) return lacksStandbys(link.peer().address);
-    if (!link.standbyRefusal.empty()) return link.standbyRefusal;
-  }
-  return {};
 }
 
 }  // namespace raft::node

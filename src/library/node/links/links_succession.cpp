@@ -1,23 +1,21 @@
 // Carries the packets by which a recovered cluster retires the old one (members/succession.h).
 #include <algorithm>
+#include <format>
 
 #include "node/limits.h"
 #include "node/links/links.h"
-#include "node/words.h"
 
 namespace raft::node {
 
 // A member reads nothing after the Hello of another cluster. So a notice precedes the answer to a
 // dialler, and takes a connection of its own to a member that was dialled.
 void Links::onOtherCluster(const Hello& hello, Link& link) {
+  if (!hasCommonProtocol(hello)) return;
   const std::string& dialled = link.dialledAddress;
-  if (!dialled.empty()) {
-    succession_.onAnswer(dialled, hello, contacts_.addresses().size());
-  } else {
+  if (dialled.empty()) {
     for (const std::string& address : succession_.onCall(hello))
       open(address, Handshake::Role::Prober);
-    if (hello.version >= quorumProtocol && isRecoveredCluster(hello.cluster) &&
-        callbacks_.hasQuorum())
+    if (isRecoveredCluster(hello.cluster) && callbacks_.hasQuorum())
       append(link, QuorumNotice{roster_.cluster});
   }
   for (const RetireNotice& notice : succession_.noticesFor(hello, dialled))
@@ -52,8 +50,9 @@ bool Links::mustObey(const RetireNotice& notice, Link& link) {
   if (!isPrintableAddress(notice.successor) || !ServerSet::canHold(notice.survivor)) return false;
   const auto refuse = [&](const std::string& why) {
     reportOnce(event::PeerRefused{notice.successor,
-                                  words("it would retire this cluster, but ", why,
-                                        ". If it has replaced this cluster, stop this member")});
+                                  std::format("it would retire this cluster, but {}. If it has "
+                                              "replaced this cluster, stop this member",
+                                              why)});
     return false;
   };
   if (!link.handshake.isPeer()) {
@@ -62,7 +61,7 @@ bool Links::mustObey(const RetireNotice& notice, Link& link) {
     if (!succession_.provesPassword(notice)) return refuse("has another password");
   }
   if (!succession_.isFromCopy(notice, answering() | ServerSet{roster_.self.id})) return true;
-  return refuse(words("was recovered from a copy of member ", notice.survivor));
+  return refuse(std::format("was recovered from a copy of member {}", notice.survivor));
 }
 
 }  // namespace raft::node

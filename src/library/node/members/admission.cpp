@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <string_view>
 
 #include "machine/replicated.h"
-#include "node/words.h"
 
 namespace raft::node {
 
@@ -45,9 +45,6 @@ bool isUnprovedStranger(const Visit& it) {
 bool isUnprovedProbe(const Visit& it) {
   return isUnprovedStranger(it) && it.hello.from.identity == 0;
 }
-bool isUnprovedAndOld(const Visit& it) {
-  return isUnprovedStranger(it) && it.hello.version < passwordProtocol;
-}
 
 bool isClaim(const Visit& it) { return !it.isPeer && claimsToBeMember(it.roster, it.hello); }
 bool hasMoved(const Visit& it) {
@@ -64,18 +61,15 @@ bool mayPeerMissCopy(const Visit& it) {
 }
 bool hasMovedUnproved(const Visit& it) { return hasMoved(it) && lacksProof(it); }
 bool isUnprovedAndUndialled(const Visit& it) {
-  return isClaim(it) && !hasMoved(it) && lacksProof(it) && it.hello.version >= passwordProtocol &&
+  return isClaim(it) && !hasMoved(it) && lacksProof(it) &&
          it.dialledAddress != it.hello.from.address && !it.isAnswering;
 }
 bool asksMovedSelfForNoProof(const Visit& it) {
-  return isClaim(it) && it.hasSelfMoved && it.needsProof && it.proof == Proof::None &&
-         it.hello.version >= passwordProtocol;
+  return isClaim(it) && it.hasSelfMoved && it.needsProof && it.proof == Proof::None;
 }
 
-bool hasNoCommonProtocol(const Visit& it) {
-  return it.hello.version < oldestProtocolVersion || it.hello.oldestVersion > protocolVersion;
-}
-bool isTooOld(const Visit& it) { return it.hello.version < oldestProtocolOf(it.roster); }
+bool isTooOld(const Visit& it) { return it.hello.version < oldestProtocolVersion; }
+bool isTooNew(const Visit& it) { return it.hello.oldestVersion > protocolVersion; }
 bool computesOtherwise(const Visit& it) { return it.hasOtherFingerprint; }
 bool isAnonymous(const Visit& it) { return it.hello.from.identity == 0; }
 bool isMalformed(const Visit& it) {
@@ -135,11 +129,17 @@ constexpr auto rules = std::to_array<Rule>({
     {isOfOther, Refused,
      "it belongs to another cluster. All initial members need the same list of addresses"},
 
+    // They must understand each other.
+    {isTooOld, Refused,
+     "its release is older than 0.17.0, and cannot run beside this one. Upgrade all members to "
+     "0.17.0 first, or stop all members once and start them with this release"},
+    {isTooNew, Refused,
+     "its release is too new to run beside this one. Upgrade one release at a time, or stop all "
+     "members once and start them with that release"},
+
     // A stranger must prove the password. A present member need not, so members stay connected
     // while their passwords differ. Handshake::proof() says when a certificate will do.
     {isUnprovedProbe, WrongPassword},
-    {isUnprovedAndOld, WrongPassword,
-     "it is not a known member, and its release cannot prove the password. Upgrade it"},
     {isUnprovedStranger, WrongPassword, wrongPassword},
 
     // Both must apply each entry alike.
@@ -161,11 +161,6 @@ constexpr auto rules = std::to_array<Rule>({
     // find a peer of its own, and vote for another leader.
     {mayPeerMissCopy, Deferred, "both have moved, and a second process of this member is running"},
 
-    // They must understand each other.
-    {hasNoCommonProtocol, Refused,
-     "it speaks no version of the protocol that this member speaks. Upgrade the older of the two"},
-    {isTooOld, Refused,
-     "its release supports only version 1, and this cluster runs a later one. Upgrade it"},
     {isMalformed, Refused, "its greeting is malformed"},
     {isLaterSelf, Replaced, "it runs from a later copy of this member's data directory"},
     {isSelf, Refused},
@@ -195,8 +190,9 @@ Admission admit(const Visit& visit) {
   if (rule == rules.end()) return {Peer};
   std::string why(rule->why);
   if (const std::size_t at = why.find('#'); at != std::string::npos)
-    why.replace(at, 1,
-                words(disputedMember(visit.roster, visit.hello, rule->kind == Replaced)->id));
+    why.replace(
+        at, 1,
+        std::format("{}", disputedMember(visit.roster, visit.hello, rule->kind == Replaced)->id));
   return {rule->kind, why};
 }
 

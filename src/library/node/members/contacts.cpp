@@ -1,6 +1,7 @@
 #include "node/members/contacts.h"
 
 #include <algorithm>
+#include <format>
 #include <ranges>
 
 #include "machine/replicated.h"
@@ -94,35 +95,41 @@ bool Contacts::mustNotServe() const {
 std::string Contacts::alarm() const {
   const OptionNames& names = settings_.names;
   if (disputedBy_ && mustNotServe()) {
-    return words("A peer at ", *disputedBy_,
-                 " knows this address with another data directory, so this ",
-                 "member serves no client. ", howToResolveSecondFounding(names));
+    return std::format(
+        "A peer at {} knows this address with another data directory, so this member serves no "
+        "client. {}",
+        *disputedBy_, howToResolveSecondFounding(names));
   }
   if (ofOtherClusters_.empty()) return {};
   const std::string& address = *ofOtherClusters_.begin();
   std::string option = names.cluster;
   if (std::ranges::count(settings_.join, address) != 0) option = names.join;
   if (std::ranges::count(settings_.bootstrap, address) != 0) option = names.bootstrap;
-  const std::string found = words(address, " is in this member's ", option,
-                                  ", but belongs to another cluster, with other data. ");
-  if (mayAdmit()) return words(found, "Its member was removed, so take it out of ", option, ".");
+  const std::string found =
+      std::format("{} is in this member's {}, but belongs to another cluster, with other data. ",
+                  address, option);
+  if (mayAdmit())
+    return std::format("{}Its member was removed, so take it out of {}.", found, option);
   if (!mustNotServe()) {
-    return words(found, "No new member is admitted meanwhile. Stop the members of the wrong ",
-                 "cluster, and let them join empty. Or correct ", option, ".");
+    return std::format(
+        "{}No new member is admitted meanwhile. Stop the members of the wrong cluster, and let "
+        "them join empty. Or correct {}.",
+        found, option);
   }
   if (succession_.isCopy()) {
-    return words(found,
-                 "This member began while its old cluster had a quorum, so it serves no client. ",
-                 "For a drill, start it without that cluster's addresses. To replace that cluster, "
-                 "stop all members, ",
-                 "and repeat the recovery or restore with the same options.");
+    return std::format(
+        "{}This member began while its old cluster had a quorum, so it serves no client. For a "
+        "drill, start it without that cluster's addresses. To replace that cluster, stop all "
+        "members, and repeat the recovery or restore with the same options.",
+        found);
   }
   const bool isRecovered = isRecoveredCluster(roster_.cluster);
-  return words(found, "This member has ",
-               isRecovered ? "been alone since its recovery or restore" : "always been alone",
-               ", so it serves no client, and admits no member. Back up what you need. Then keep ",
-               "one member's directory, and start all others with empty directories and ",
-               names.bootstrap, " or ", names.join, ". Or start this one without that address.");
+  return std::format(
+      "{}This member has {}, so it serves no client, and admits no member. Back up what you need. "
+      "Then keep one member's directory, and start all others with empty directories and {} or {}. "
+      "Or start this one without that address.",
+      found, isRecovered ? "been alone since its recovery or restore" : "always been alone",
+      names.bootstrap, names.join);
 }
 
 }  // namespace raft::node

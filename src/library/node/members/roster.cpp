@@ -1,10 +1,10 @@
 #include "node/members/roster.h"
 
 #include <algorithm>
+#include <format>
 #include <iterator>
 
 #include "machine/replicated.h"
-#include "node/words.h"
 #include "raft/assert.h"
 #include "raft/random.h"
 
@@ -59,24 +59,24 @@ std::string whyListsAreInvalid(const Settings& settings) {
   const OptionNames& names = settings.names;
   const bool bootstraps = !settings.bootstrap.empty();
   if (bootstraps && !(settings.cluster.empty() && settings.join.empty())) {
-    return words(names.bootstrap, " takes the place of ", names.cluster, " and ", names.join,
-                 ". Leave those out.");
+    return std::format("{} takes the place of {} and {}. Leave those out.", names.bootstrap,
+                       names.cluster, names.join);
   }
   if (!settings.cluster.empty() && !settings.join.empty()) {
-    return words("A member with an empty directory takes ", names.cluster, " or ", names.join,
-                 ", not both.");
+    return std::format("A member with an empty directory takes {} or {}, not both.", names.cluster,
+                       names.join);
   }
   if (settings.standby && !settings.cluster.empty()) {
-    return words("A standby cannot create a cluster. With ", names.standby,
-                 ", name the members in ", names.bootstrap, " or ", names.join, ".");
+    return std::format("A standby cannot create a cluster. With {}, name the members in {} or {}.",
+                       names.standby, names.bootstrap, names.join);
   }
   std::vector<std::string> addresses = bootstraps ? settings.bootstrap : settings.cluster;
   std::ranges::sort(addresses);
   if (const auto twice = std::ranges::adjacent_find(addresses); twice != addresses.end()) {
-    return words(bootstraps ? names.bootstrap : names.founders, " names ", *twice, " twice.");
+    return std::format("{} names {} twice.", bootstraps ? names.bootstrap : names.founders, *twice);
   }
   if (addresses.size() <= ServerSet::maxServers) return {};
-  return words("A cluster has at most ", ServerSet::maxServers, " members.");
+  return std::format("A cluster has at most {} members.", ServerSet::maxServers);
 }
 
 // A newcomer is admitted when it finds itself in the roster of a member.
@@ -143,23 +143,16 @@ std::expected<Roster, std::string> initialRoster(const Settings& settings, std::
     if (address == settings.address) roster.self.id = roster.founders;
   }
   if (roster.self.id == ServerId{0}) {
-    return std::unexpected(words(names.founders, " does not name this member's ", names.ownAddress,
-                                 ", ", settings.address, ". Add it, or use ", names.join,
-                                 " for a new member."));
+    return std::unexpected(
+        std::format("{} does not name this member's {}, {}. Add it, or use {} for a new member.",
+                    names.founders, names.ownAddress, settings.address, names.join));
   }
   upsert(roster, MemberRecord(roster.self));
   return roster;
 }
 
-std::uint32_t oldestProtocolOf(const Roster& roster) {
-  return roster.hasRaise ? versionedProtocol : oldestProtocolVersion;
-}
-
 Hello helloOf(const Roster& roster) {
-  return {.oldestVersion = oldestProtocolOf(roster),
-          .cluster = roster.cluster,
-          .from = roster.self,
-          .members = roster.members};
+  return {.cluster = roster.cluster, .from = roster.self, .members = roster.members};
 }
 
 Hello anonymousHelloOf(const Roster& roster) {

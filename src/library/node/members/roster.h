@@ -24,7 +24,7 @@ struct Roster {
   std::vector<MemberRecord> members = {};  // includes this one, once it has an id
 
   // The file has these, and format 2, only if one of them differs from its default.
-  bool hasRaise = false;       // a RaiseVersion, SetTime or later snapshot has arrived
+  bool hasRaise = false;       // set whenever `version` is above 1
   MachineVersion version = 1;  // the highest that this member has seen in force
   Index divergedAt = 0;        // where its digest differed from a majority's; 0: it does not
 
@@ -65,9 +65,6 @@ std::uint64_t hashOfAddresses(std::vector<std::string> addresses);
 void createCluster(Roster& roster, std::vector<MemberRecord> founders, std::uint64_t random);
 // Returns the roster for an empty folder, or what is wrong with the settings.
 std::expected<Roster, std::string> initialRoster(const Settings& settings, std::uint64_t identity);
-// The oldest protocol that this member accepts. A release before versionedProtocol would skip a
-// RaiseVersion, and apply all later entries by the wrong version.
-std::uint32_t oldestProtocolOf(const Roster& roster);
 Hello helloOf(const Roster& roster);
 // A Hello without an identity or members, for a peer that may be a stranger.
 Hello anonymousHelloOf(const Roster& roster);

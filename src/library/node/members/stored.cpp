@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <utility>
 
 #include "node/words.h"
@@ -20,12 +21,10 @@ constexpr std::array<std::string_view, 4> markers = {"", "RECOVERY", "RESTORE", 
 
 std::unexpected<wal::Error> damagedFolder(const wal::Folder& folder, std::string_view what) {
   return std::unexpected(
-      wal::Error(wal::Error::Code::Damaged, words(folder.pathOf(""), ": ", what, ".")));
+      wal::Error(wal::Error::Code::Damaged, std::format("{}: {}.", folder.pathOf(""), what)));
 }
 
-// Format 1 as long as it holds all, so that a member can return to a release that knows no other.
-// A member that has diverged cannot: such a release would let it serve. Nor can one whose promise
-// of a lease may still last.
+// The lowest format that holds all.
 std::uint8_t formatOf(const Roster& roster) {
   if (roster.promiseMicros != 0) return 3;
   return roster.hasRaise || roster.divergedAt != Index{0} ? 2 : 1;
@@ -70,15 +69,16 @@ std::optional<std::uint64_t> identityWithoutMemberFile(wal::Folder& folder) {
 wal::Error withHintAtRecovery(const wal::Error& error, wal::Folder& folder,
                               const OptionNames& names) {
   if (!identityWithoutMemberFile(folder)) return error;
-  return error.followedBy(words("If the other members have no quorum, run ", names.recover,
-                                " on this directory, which keeps its data."));
+  return error.followedBy(std::format(
+      "If the other members have no quorum, run {} on this directory, which keeps its data.",
+      names.recover));
 }
 
 wal::Error withHintAtSalvage(const wal::Error& error, const OptionNames& names) {
   if (!error.isDamage()) return error;
-  return error.followedBy(words("If the other members have no quorum, ", names.recover,
-                                " says which data is intact, and keeps that with ",
-                                names.stopBefore, "."));
+  return error.followedBy(std::format(
+      "If the other members have no quorum, {} says which data is intact, and keeps that with {}.",
+      names.recover, names.stopBefore));
 }
 
 wal::Result<> writeRosterFile(wal::Folder& folder, const RosterFile& file) {
@@ -93,25 +93,27 @@ std::string whyNoStart(const wal::Folder& folder, const RosterFile& file,
                        const OptionNames& names) {
   const std::string path = folder.pathOf("");
   if (file.marker == Marker::Recovery) {
-    return words(path, ": a recovery was interrupted. Run ", names.recover, " again.");
+    return std::format("{}: a recovery was interrupted. Run {} again.", path, names.recover);
   }
   if (file.marker == Marker::Restore) {
-    return words(path, ": a restore was interrupted. Run ", names.restore, " again.");
+    return std::format("{}: a restore was interrupted. Run {} again.", path, names.restore);
   }
   if (file.marker == Marker::Stale) {
-    return words(path, ": this is a stale copy of the data directory of member ",
-                 file.roster.self.id, ", or its cluster has gone back to earlier data, ",
-                 "or was retired by a recovery. ", howToUseCopy(names));
+    return std::format(
+        "{}: this is a stale copy of the data directory of member {}, or its cluster has gone back "
+        "to earlier data, or was retired by a recovery. {}",
+        path, file.roster.self.id, howToUseCopy(names));
   }
   if (file.roster.self.state != MemberRecord::State::Removed) return {};
   if (hasYieldedId(file.roster)) {
-    return words(
-        path,
-        ": this directory has bootstrapped its cluster a second time, and other members know ",
-        "another directory as member 1. ", howToResolveSecondFounding(names));
+    return std::format(
+        "{}: this directory has bootstrapped its cluster a second time, and other members know "
+        "another directory as member 1. {}",
+        path, howToResolveSecondFounding(names));
   }
-  return words(path, ": member ", file.roster.self.id,
-               " was removed from its cluster. To return, let it join with an empty directory.");
+  return std::format(
+      "{}: member {} was removed from its cluster. To return, let it join with an empty directory.",
+      path, file.roster.self.id);
 }
 
 wal::Result<> checkVersion(const wal::Folder& folder, const Roster& roster, MachineVersion known) {
@@ -129,7 +131,7 @@ wal::Result<wal::Log> readLog(wal::Folder& folder, const Roster& roster, std::ui
   const ServerId id = std::max(roster.self.id, ServerId{1});
   const char* brokenRule = problem(id, ServerSet::firstServers(roster.founders), log->state());
   if (brokenRule == nullptr) return log;
-  return damagedFolder(folder, words("the log breaks the rule that ", brokenRule));
+  return damagedFolder(folder, std::format("the log breaks the rule that {}", brokenRule));
 }
 
 }  // namespace raft::node

@@ -1,12 +1,12 @@
 #include "node/members/succession.h"
 
 #include <algorithm>
+#include <format>
 #include <memory>
 #include <tuple>
 #include <utility>
 
 #include "machine/replicated.h"
-#include "node/words.h"
 #include "raft/quorum.h"
 #include "raft/random.h"
 #include "raft/wire.h"
@@ -24,7 +24,7 @@ bool hasSecretIdentity(const std::vector<MemberRecord>& members, std::uint64_t i
 }
 
 std::string retirementText(std::uint64_t cluster, std::uint64_t identity) {
-  return words("raftlab retires ", cluster, " ", identity);
+  return std::format("raftlab retires {} {}", cluster, identity);
 }
 
 // It then stands for all members of its cluster.
@@ -126,19 +126,6 @@ void Succession::endLook() {
   needsSave_ |= isCopy();
 }
 
-// An earlier release sends no QuorumNotice, so a majority of the old members stands for one.
-void Succession::onAnswer(const std::string& address, const Hello& hello, std::size_t listedPeers) {
-  std::uint32_t size = 0;
-  for (const Predecessor& each : predecessors_.members) {
-    if (each.cluster == hello.cluster)
-      size += isOfBackup(each) ? std::max(listedPeers + 1, named_.size()) : 1;
-  }
-  if (size == 0 || hello.version >= quorumProtocol || !ServerSet::canHold(hello.from.id)) return;
-  ServerSet& found = answering_[hello.cluster];
-  found.insert(hello.from.id);
-  if (found.size() >= majority(size)) onAnswer(address, QuorumNotice{hello.cluster});
-}
-
 std::set<std::string> Succession::addressesToProbe() const {
   std::set<std::string> addresses;
   for (const Predecessor& each : predecessors_.members) {
@@ -171,7 +158,7 @@ void Succession::tick() {
 
 std::vector<RetireNotice> Succession::noticesFor(const Hello& hello,
                                                  const std::string& dialled) const {
-  if (isLooking() || spares(hello.cluster) || hello.version < retirementProtocol) return {};
+  if (isLooking() || spares(hello.cluster)) return {};
   const auto old = std::ranges::find_if(predecessors_.members, [&](const Predecessor& each) {
     if (each.cluster != hello.cluster) return false;
     if (!isOfBackup(each))
@@ -198,7 +185,8 @@ bool Succession::namesOwnCluster(const RetireNotice& notice) const {
 
 // After a failure, the next notice writes the file again.
 bool Succession::isFromCopy(const RetireNotice& notice, const ServerSet& running) {
-  const std::string name = words(fileName(FileKind::CopiedTo), notice.successorCluster);
+  const std::string name =
+      std::format("{}{}", fileName(FileKind::CopiedTo), notice.successorCluster);
   if (!running.contains(notice.survivor) && !copies_.contains(name)) return false;
   copies_.insert(name);
   const auto work = [this, name] { std::ignore = setMarker(folder_, name); };

@@ -12,7 +12,6 @@
 // it needs a password.
 #pragma once
 #include <algorithm>
-#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -30,7 +29,7 @@ wal::Result<Predecessors> readPredecessors(const Directory& directory, std::uint
 // Replaces the file durably and atomically. It removes the file if there are none.
 wal::Result<> writePredecessors(wal::Folder& folder, const Predecessors& predecessors);
 // Whether its cluster had a quorum. `successor` is then one more than the successor's id, which is
-// even. So a release that does not look retires no such cluster, either.
+// even.
 inline bool isSpared(const Predecessor& each) { return each.successor % 2 == 1; }
 
 class Succession {
@@ -49,7 +48,6 @@ class Succession {
   bool spares(std::uint64_t cluster) const;
   // What it has heard at an address that it has dialled.
   void onAnswer(const std::string& address, const QuorumNotice& notice);
-  void onAnswer(const std::string& address, const Hello& hello, std::size_t listedPeers);
   // Each address has answered or failed. Requires awaitsAnswers().
   void endLook();
   const Predecessors& predecessors() const { return predecessors_; }
@@ -78,8 +76,7 @@ class Succession {
   const Roster& roster_;
   Predecessors predecessors_;
   Stage stage_ = Stage::Settled;
-  std::map<std::uint64_t, ServerSet> answering_ = {};  // of an earlier release, by cluster
-  std::set<std::string> named_ = {};                   // the old members, according to callers
+  std::set<std::string> named_ = {};  // the old members, according to callers
   bool needsSave_ = false;
   std::set<std::string> copies_ = {};  // the names of their files
 };

@@ -1,6 +1,7 @@
 #include "node/offline/rescue.h"
 
 #include <algorithm>
+#include <format>
 #include <memory>
 #include <tuple>
 #include <utility>
@@ -55,8 +56,8 @@ constexpr std::uint64_t smallFileBytes = 8192;
 // Takes room on the disk until the result is destroyed. A start removes what a crash leaves.
 wal::Result<std::unique_ptr<wal::NewFile>> holdRoom(wal::Folder& folder, std::string_view purpose,
                                                     std::uint64_t bytes) {
-  auto room =
-      wal::NewFile::create(folder, words(wal::numberedName(wal::snapshotPrefix, 0), ".", purpose));
+  auto room = wal::NewFile::create(
+      folder, std::format("{}.{}", wal::numberedName(wal::snapshotPrefix, 0), purpose));
   const std::string zeros(std::min(bytes, wal::zeroBufferBytes), '\0');
   for (std::uint64_t at = 0; room && at < bytes; at += zeros.size()) {
     const auto written = (*room)->file().write(at, std::string_view(zeros).substr(0, bytes - at));
@@ -123,7 +124,8 @@ wal::Result<> setDamageAside(wal::Folder& folder, const Survivor& survivor, Inde
     if (snapshot <= survivor.last && !wal::numberInName(wal::segmentPrefix, name) &&
         wal::numberInName(wal::retiredPrefix, name) < retired)
       continue;
-    if (auto moved = rollback.rename(name, words(fileName(FileKind::Damaged), recovery, "-", name));
+    if (auto moved = rollback.rename(
+            name, std::format("{}{}-{}", fileName(FileKind::Damaged), recovery, name));
         !moved)
       return moved;
   }
@@ -188,10 +190,10 @@ wal::Result<std::optional<RosterFile>> memberWithoutData(wal::Folder& folder,
   std::optional<RosterFile> file = readRosterFile(folder).value_or(std::nullopt);
   if (file && (file->marker == Marker::Restore || file->roster.self.id == ServerId{0})) return file;
   const std::string refusal =
-      words(folder.pathOf(""), " is not empty: it has ", std::ranges::min(*names),
-            ". Nothing was changed. Restore into a new directory");
+      std::format("{} is not empty: it has {}. Nothing was changed. Restore into a new directory",
+                  folder.pathOf(""), std::ranges::min(*names));
   return std::unexpected(
-      words(refusal, file ? ", or start its member " + options.withoutRestore : "", "."));
+      std::format("{}{}.", refusal, file ? ", or start its member " + options.withoutRestore : ""));
 }
 
 // A restore is an order to replace the store, so other data is copied, and not refused.
@@ -229,10 +231,11 @@ wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore, Roll
     return std::unexpected(isLoaded.error().followedBy("Use another copy of the backup."));
   if (!*hasWorked) return std::unexpected(doubtfulLoad());
   if (*isLoaded) return {};
-  return std::unexpected(
-      wal::Error(wal::Error::Code::Refused,
-                 words(restore.backupPath, " is intact, but this program cannot read its ",
-                       "data. Use the release that wrote it.")));
+  return std::unexpected(wal::Error(
+      wal::Error::Code::Refused,
+      std::format(
+          "{} is intact, but this program cannot read its data. Use the release that wrote it.",
+          restore.backupPath)));
 }
 
 }  // namespace

@@ -1,10 +1,10 @@
 #include "node/offline/retiring_recovery.h"
 
+#include <format>
 #include <tuple>
 #include <utility>
 
 #include "node/members/succession.h"
-#include "node/words.h"
 
 namespace raft::node {
 
@@ -15,8 +15,9 @@ wal::Result<std::uint64_t> recoverAndRetire(wal::Folder& folder, Survivor surviv
   if (old == 0) {
     return std::unexpected(wal::Error(
         wal::Error::Code::Refused,
-        words(folder.pathOf(""), " has lost its member file, which names the cluster to retire. ",
-              "Nothing was changed. Leave that option out, and keep the old members stopped.")));
+        std::format("{} has lost its member file, which names the cluster to retire. Nothing was "
+                    "changed. Leave that option out, and keep the old members stopped.",
+                    folder.pathOf(""))));
   }
   const std::uint64_t successor = recoveredClusterOf(old, seed);
   const auto directory = Directory::list(folder);

@@ -1,6 +1,7 @@
 #include "node/offline/rewind.h"
 
 #include <algorithm>
+#include <format>
 #include <ranges>
 #include <utility>
 
@@ -33,7 +34,8 @@ class Rewinder {
     const auto present = readPresentLog(member.roster.self.identity);
     if (!present) return std::unexpected(present.error());
     const Index end = present->log.lastIndex();
-    if (target_.index > end && !present->stoppedAt) return refusal(" ends at entry ", end, ".");
+    if (target_.index > end && !present->stoppedAt)
+      return refusal(std::format(" ends at entry {}.", end));
     findTimeSet(present->log, end);
     wal::Result<> result = loadSnapshot(present->committed);
     while (result && !isDone() && last_ < generations_.back().base.index) result = applyRetired();
@@ -56,17 +58,17 @@ class Rewinder {
     return *generation;
   }
 
-  std::unexpected<wal::Error> refusal(const auto&... parts) const {
-    return std::unexpected(
-        wal::Error(wal::Error::Code::Refused, words(folder_.pathOf(""), parts...)));
+  std::unexpected<wal::Error> refusal(const std::string& why) const {
+    return std::unexpected(wal::Error(wal::Error::Code::Refused, folder_.pathOf("") + why));
   }
 
   std::unexpected<wal::Error> gapIn(const wal::GenerationLog& read) const {
     const std::string advice =
-        words("Use another member's directory",
-              last_ == Index{0} ? "" : words(", or choose an entry up to ", last_), ".");
+        std::format("Use another member's directory{}.",
+                    last_ == Index{0} ? "" : std::format(", or choose an entry up to {}", last_));
     if (read.stoppedAt) return std::unexpected(read.stoppedAt->followedBy(advice));
-    return refusal(" lacks entry ", last_ + 1, ", which a later snapshot includes. ", advice);
+    return refusal(
+        std::format(" lacks entry {}, which a later snapshot includes. {}", last_ + 1, advice));
   }
 
   wal::Result<wal::GenerationLog> readPresentLog(std::uint64_t identity) {
@@ -152,10 +154,11 @@ class Rewinder {
     if (points->empty()) return refusal(" lacks a whole snapshot. Use another member's directory.");
     const auto tooEarly =
         std::chrono::ceil<std::chrono::seconds>(points->front().time - target_.time);
-    return refusal(" does not reach back that far: its oldest state is that after entry ",
-                   std::max(last_, Index{1}),
-                   tooEarly.count() > 0 ? words(", which is ", tooEarly.count(), " s later") : "",
-                   ". Try another member's directory, or a backup.");
+    return refusal(std::format(
+        " does not reach back that far: its oldest state is that after entry {}{}. Try another "
+        "member's directory, or a backup.",
+        std::max(last_, Index{1}),
+        tooEarly.count() > 0 ? std::format(", which is {} s later", tooEarly.count()) : ""));
   }
 
   wal::Result<> applyRetired() {
@@ -179,7 +182,8 @@ class Rewinder {
       if (entry->type != EntryType::Command) continue;
       const auto applied = state_.apply(last_, entry->command.bytes(), replies);
       if (applied.effect == machine::ReplicatedState::Effect::Unreadable)
-        return refusal(": ", cannotApply(last_, applied.needs, state_.machine().knownVersion()));
+        return refusal(std::format(
+            ": {}", cannotApply(last_, applied.needs, state_.machine().knownVersion())));
       onApplied_(last_);
     }
     return {};
@@ -203,10 +207,11 @@ wal::Result<Rewound> rewind(wal::Folder& folder, machine::Machine& machine,
   const auto file = readRosterFile(folder);
   if (!file) return std::unexpected(file.error());
   const std::optional<RosterFile>& member = *file;
-  if (!member) return std::unexpected(words(folder.pathOf(""), " is not a data directory."));
+  if (!member)
+    return std::unexpected(std::format("{} is not a data directory.", folder.pathOf("")));
   if (member->marker == Marker::Recovery || member->marker == Marker::Restore)
-    return std::unexpected(
-        words(folder.pathOf(""), " has an unfinished recovery or restore. Finish that first."));
+    return std::unexpected(std::format(
+        "{} has an unfinished recovery or restore. Finish that first.", folder.pathOf("")));
   return Rewinder(folder, machine, target, onApplied).run(*member);
 }
 

@@ -1,5 +1,6 @@
 // The first half of a recovery (rescue.h): it reads the survivor's state, and changes nothing.
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "node/offline/rescue.h"
@@ -8,7 +9,6 @@
 #include "node/state/snapshot_stream.h"
 #include "node/state/store_copy.h"
 #include "node/state/store_files.h"
-#include "node/words.h"
 #include "wal/format.h"
 
 namespace raft::node {
@@ -19,7 +19,8 @@ wal::Result<RosterFile> readSurvivorsFile(wal::Folder& folder, const OptionNames
   const auto file = readRosterFile(folder);
   if (!file) return std::unexpected(file.error());
   const std::optional<RosterFile>& stored = *file;
-  if (!stored) return std::unexpected(words(folder.pathOf(""), " is not a data directory."));
+  if (!stored)
+    return std::unexpected(std::format("{} is not a data directory.", folder.pathOf("")));
   if (stored->marker != Marker::Restore) return *stored;
   return std::unexpected(whyNoStart(folder, *stored, names));
 }
@@ -42,27 +43,29 @@ wal::Result<> chooseLastEntry(const wal::Folder& folder, Survivor& survivor, con
   std::optional<wal::Error>& damage = survivor.damage;
   if (isAhead && !damage) {
     damage.emplace(wal::Error::Code::Refused,
-                   words(folder.pathOf(""), ": the state machine's store has entry ", stored,
-                         ", which the log lacks. So the log is cut short, or a stale copy."));
+                   std::format("{}: the state machine's store has entry {}, which the log lacks. "
+                               "So the log is cut short, or a stale copy.",
+                               folder.pathOf(""), stored));
   }
   if (damage && end == Index{0}) return std::unexpected(*damage);
   if (damage && (stopBefore == Index{0} || stopBefore > end + 1)) {
-    return std::unexpected(damage->followedBy(words(
-        "The data up to entry ", end, " is not affected. ", howToStopBefore(end + 1, names))));
+    return std::unexpected(damage->followedBy(std::format(
+        "The data up to entry {} is not affected. {}", end, howToStopBefore(end + 1, names))));
   }
   if (stopBefore == Index{0}) return {};
   if (stopBefore == Index{1} || stopBefore > end + 1) {
-    return std::unexpected(wal::Error(
-        wal::Error::Code::Refused,
-        words(folder.pathOf(""), " ends at entry ", end, ", so to stop before entry ", stopBefore,
-              " would ", stopBefore == Index{1} ? "keep" : "discard", " nothing.")));
+    return std::unexpected(
+        wal::Error(wal::Error::Code::Refused,
+                   std::format("{} ends at entry {}, so to stop before entry {} would {} nothing.",
+                               folder.pathOf(""), end, stopBefore,
+                               stopBefore == Index{1} ? "keep" : "discard")));
   }
   survivor.last = stopBefore - 1;
   const auto refusal = [&](std::string_view holder, Index entry, std::string_view advice) {
-    return std::unexpected(
-        wal::Error(wal::Error::Code::Refused,
-                   words(folder.pathOf(""), ": ", holder, " includes entry ", entry,
-                         ", so a recovery cannot stop before entry ", stopBefore, ".", advice)));
+    return std::unexpected(wal::Error(
+        wal::Error::Code::Refused,
+        std::format("{}: {} includes entry {}, so a recovery cannot stop before entry {}.{}",
+                    folder.pathOf(""), holder, entry, stopBefore, advice)));
   };
   if (survivor.last < log.baseIndex()) return refusal("its snapshot", log.baseIndex(), "");
   if (survivor.last >= stored) return {};
@@ -161,7 +164,8 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
   if (result) result = chooseLastEntry(folder, survivor, log, stored->marker, stopBefore, names);
   if (!result) return std::unexpected(result.error());
   if (survivor.last == Index{0} || (!orphan && survivor.roster.self.id == ServerId{0})) {
-    return std::unexpected(words(folder.pathOf(""), " has no entries, so it has nothing to keep."));
+    return std::unexpected(
+        std::format("{} has no entries, so it has nothing to keep.", folder.pathOf("")));
   }
   result = isStoreAhead(survivor, log) ? trustStore(folder, survivor, log, machine)
                                        : applyEntries(*directory, survivor, log);
@@ -171,9 +175,10 @@ wal::Result<Survivor> readSurvivor(wal::Folder& folder, machine::Machine& machin
 }
 
 std::string howToStopBefore(Index entry, const OptionNames& names) {
-  return words("To recover only the entries before entry ", entry, ", set ", names.stopBefore,
-               " to ", entry, ". That entry and all later ones are then lost, even if they were ",
-               "acknowledged.");
+  return std::format(
+      "To recover only the entries before entry {}, set {} to {}. That entry and all later ones "
+      "are then lost, even if they were acknowledged.",
+      entry, names.stopBefore, entry);
 }
 
 }  // namespace raft::node

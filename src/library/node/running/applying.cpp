@@ -1,6 +1,7 @@
 // When a node applies its committed entries.
 #include "node/limits.h"
 #include "node/running/running_node.h"
+#include "node/words.h"
 
 namespace raft::node {
 

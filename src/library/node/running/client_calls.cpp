@@ -1,5 +1,6 @@
 // The calls of a node's clients: their admission, their forwarding to the leader, and their expiry.
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "node/calls/versions.h"
@@ -38,8 +39,8 @@ void RunningNode::propose(std::string command, Time deadline, Callback<std::stri
   if (const std::optional<Reason> why = whyNotServing()) return done(refuse(*why));
   if (command.size() > maxCommandBytes) {
     return done(
-        notDone(Error::Code::TooLarge, words("The command has ", command.size(),
-                                             " bytes, and the limit is ", maxCommandBytes, ".")));
+        notDone(Error::Code::TooLarge, std::format("The command has {} bytes, and the limit is {}.",
+                                                   command.size(), maxCommandBytes)));
   }
   if (!log_.problem().empty()) return done(refuse(reporter_.whyNotWriting()));
   if (calls_.proposals.bytes() + command.size() > host_.budgets().waitingBytes)
@@ -97,7 +98,7 @@ void RunningNode::promote(ServerId id, Time deadline, Callback<> done) {
 void RunningNode::transfer(std::optional<ServerId> to, Time deadline, Callback<ServerId> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
   if (to && !ServerSet::canHold(*to)) {
-    return done(notDone(Error::Code::NoSuchMember, words("There is no member ", *to, ".")));
+    return done(notDone(Error::Code::NoSuchMember, std::format("There is no member {}.", *to)));
   }
   calls_.admin.transfer(to.value_or(0), deadline, std::move(done));
   tickAt_ = retryMembershipAt_ = {};
@@ -114,9 +115,6 @@ void RunningNode::snapshot(Time deadline, Callback<Index> done) {
 void RunningNode::setTime(Time deadline, Callback<> done) {
   if (phase_ != Phase::Running) return done(refuse(reporter_.whyStopped()));
   if (calls_.times.size() >= host_.budgets().timeRequests) return done(overloaded());
-  if (std::string why = whyTimeStays(links_, server_.id, settings_); !why.empty()) {
-    return done(notDone(Error::Code::ChangeRefused, std::move(why)));
-  }
   calls_.times.add(deadline, std::move(done));
 }
 

@@ -5,6 +5,7 @@
 #include "node/calls/versions.h"
 #include "node/limits.h"
 #include "node/running/running_node.h"
+#include "node/words.h"
 #include "raft/assert.h"
 #include "raft/quorum.h"
 
@@ -60,7 +61,6 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
       roster_(std::move(recovered.roster)),
       table_(recovered.state.members()),
       standbys_(recovered.state.standbys()),
-      hasHadStandbys_(recovered.state.hasHadStandbys()),
       durable_(recovered.log.state()),
       links_(host, folder,
              Succession(host, atStart_, roster_, std::move(recovered.predecessors),
@@ -164,14 +164,10 @@ void RunningNode::send(const Envelope& envelope) {
     elections_.liveness.send(envelope);
 }
 
-// Before the entry is written or sent: a release that would skip it must neither find nor get it.
 void RunningNode::onEntry(Index index, const Entry& entry) {
   clock_.onEntry(index, entry);
   storage_.space.onEntry(entry);
   storage_.window.onEntry(entry);
-  if (roster_.hasRaise || !needsVersionedRelease(entry)) return;
-  roster_.hasRaise = true;
-  saveRosterIfChanged();
 }
 
 void RunningNode::onApplied(Index index, const machine::ReplicatedState::Applied& applied,
@@ -214,7 +210,6 @@ void RunningNode::onTableChanged() {
   if (table_ != applier_.state().members()) retryMembershipAt_ = {};
   table_ = applier_.state().members();
   standbys_ = applier_.state().standbys();
-  hasHadStandbys_ = applier_.state().hasHadStandbys();
   mergeTable(roster_, table_, links_.connected());
 }
 
@@ -327,7 +322,6 @@ void RunningNode::reconcileMembers() {
   const Time now = host_.now();
   if (calls_.admin.hasProvenRemoval()) retryMembershipAt_ = {};
   if (now < retryMembershipAt_ || !forwarder_.route().exists()) return;
-  links_.refuseStandbys([this] { return whyNoStandby(view()); });
   const std::optional<machine::Payload> registration = nextRegistration(view());
   const std::optional<machine::FinishRemoval> removal = nextFinishedRemoval(view());
   if (registration) forwarder_.submit(*registration);

@@ -2,6 +2,7 @@
 //
 // A new folder gets its member file, then its log, and then the member file again with the number
 // of its start. So a missing log is either a first start that crashed, or a loss.
+#include <format>
 #include <utility>
 
 #include "node/directory/obsolete_files.h"
@@ -12,6 +13,7 @@
 #include "node/state/resume.h"
 #include "node/state/store_copy.h"
 #include "node/state/store_files.h"
+#include "node/words.h"
 #include "raft/random.h"
 #include "wal/format.h"
 
@@ -29,9 +31,10 @@ Result<> checkSettings(const Settings& settings) {
   std::set<std::string> addresses = contactsOf(settings);
   addresses.insert(settings.address);
   if (!std::ranges::all_of(addresses, isPrintableAddress)) {
-    return notDone(Error::Code::BadAddress,
-                   words("An address is HOST:PORT, without spaces, and has at most ",
-                         maxAddressBytes, " characters."));
+    return notDone(
+        Error::Code::BadAddress,
+        std::format("An address is HOST:PORT, without spaces, and has at most {} characters.",
+                    maxAddressBytes));
   }
   if (settings.electionTimeout < minElectionTimeout ||
       settings.electionTimeout > maxElectionTimeout) {
@@ -42,10 +45,11 @@ Result<> checkSettings(const Settings& settings) {
   }
   if (settings.metadata.size() > maxMetadataBytes) {
     return notDone(Error::Code::BadOption,
-                   words("The option `metadata` has at most ", maxMetadataBytes, " bytes."));
+                   std::format("The option `metadata` has at most {} bytes.", maxMetadataBytes));
   }
   if (settings.maxVersion == MachineVersion{0}) {
-    return notDone(Error::Code::BadOption, words(settings.names.maxVersion, " must be 1 or more."));
+    return notDone(Error::Code::BadOption,
+                   std::format("{} must be 1 or more.", settings.names.maxVersion));
   }
   return {};
 }
@@ -224,7 +228,7 @@ Result<std::unique_ptr<Node>> Node::open(const Settings& settings, std::uint64_t
   if (!recovered) return std::unexpected(recovered.error());
   if (const Result<> resumed = resumeStore(settings, host, *recovered); !resumed)
     return std::unexpected(resumed.error());
-  Lease::recordPromises(host, settings, recovered->roster);
+  Lease::recordPromises(settings, recovered->roster);
   wal::Result<> begun =
       persistStart(*recovered, host, nextSession(*recovered, host.wallTime(), seed));
   if (begun)

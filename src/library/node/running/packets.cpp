@@ -45,7 +45,6 @@ void RunningNode::handleReport([[maybe_unused]] LinkId link, [[maybe_unused]] Se
     storage_.space.onReport(from, it);
   } else if constexpr (std::same_as<Kind, StatusReport> || std::same_as<Kind, ProblemReport>) {
     reporter_.onPeerReport(link, from, it);
-    health_.onProblem(link, from, reporter_.problemCodeOf(from));
     if constexpr (std::same_as<Kind, StatusReport>)
       elections_.handover.onApplied(from, it.own.lastApplied);
   } else if constexpr (requires { elections_.handover.receive(link, from, it); }) {

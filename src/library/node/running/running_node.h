@@ -108,9 +108,7 @@ class RunningNode final : public Node {
             links_,
             detector_.diverged(),
             health_,
-            settings_.names,
-            host_.serviceSettings.versionWithStandbys,
-            hasHadStandbys_};
+            settings_.names};
   }
   Storage::Callbacks storageCallbacks();
   void startServer();
@@ -168,7 +166,6 @@ class RunningNode final : public Node {
   Roster roster_;
   std::vector<MemberRecord> table_;  // a copy, because a worker may be using the replicated state
   ServerSet standbys_;               // likewise
-  bool hasHadStandbys_;              // likewise
   Persistent durable_;               // until the server starts
   Server server_ = {};               // the id is 0 until this member is admitted
   Effects effects_ = {};             // from the last step

@@ -1,10 +1,12 @@
 #include "node/running/status_reporter.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "node/calls/forwarder.h"
 #include "node/limits.h"
+#include "node/words.h"
 #include "raft/quorum.h"
 
 namespace raft::node {
@@ -20,16 +22,15 @@ bool isWarning(const Alarm& alarm) {
 
 bool keepsEmptyMemberOut(const Alarm& alarm) {
   using enum Error::Code;
-  return alarm.code == AddressTaken || alarm.code == BootstrapWaits || alarm.code == OtherCluster ||
-         alarm.code == StandbyRefused;
+  return alarm.code == AddressTaken || alarm.code == BootstrapWaits || alarm.code == OtherCluster;
 }
 
 }  // namespace
 
 std::string sentenceOf(const NoQuorum& count) {
-  return words(count.answering, " of ", count.voters, count.hasLearners ? " voters" : " members",
-               count.answering == 1 ? " answers" : " answer", "; a majority is ",
-               majority(count.voters), ", §5.2.");
+  return std::format("{} of {}{}{}; a majority is {}, §5.2.", count.answering, count.voters,
+                     count.hasLearners ? " voters" : " members",
+                     count.answering == 1 ? " answers" : " answer", majority(count.voters));
 }
 
 Status StatusReporter::status() const {
@@ -68,10 +69,10 @@ MemberStatus StatusReporter::statusOf(const MemberRecord& member,
                       .address = member.address,
                       .isVoter = server_.configuration.isVoter(member.id),
                       .isConnected = isOwn || links_.to(member.id) != 0,
-                      .matchIndex = isTracked ? leader->of(member.id).matchIndex : 0,
                       .answers = isOwn || answering.contains(member.id),
-                      .lag = lagOf(member.id),
-                      .hasDiverged = detector_.diverged().contains(member.id)};
+                      .hasDiverged = detector_.diverged().contains(member.id),
+                      .matchIndex = isTracked ? leader->of(member.id).matchIndex : 0,
+                      .lag = lagOf(member.id)};
   const Reports::Received* received = reports_.of(member.id);
   if (isOwn) {
     status.report = ownReport();
@@ -143,11 +144,8 @@ std::optional<std::uint64_t> StatusReporter::unappliedAfter(Index lastApplied) c
 }
 
 void StatusReporter::onPeerReport(LinkId link, ServerId from, const StatusReport& report) {
-  // Earlier releases send no code, and their sentences no longer change.
-  const bool cannotWrite = report.own.problem.starts_with("This member cannot write: ");
-  Error::Code code = cannotWrite ? Error::Code::CannotWrite : Error::Code::Other;
-  if (links_.speaks(from, problemProtocol)) code = problemCodes_[from];
-  reports_.record(from, {link, report, unappliedAfter(report.own.lastApplied), code});
+  reports_.record(from,
+                  {link, report, unappliedAfter(report.own.lastApplied), problemCodes_[from]});
 }
 
 void StatusReporter::onPeerReport(LinkId, ServerId from, const ProblemReport& problem) {
@@ -176,10 +174,10 @@ void StatusReporter::tick(Time now) {
     if (!server_.isLeader() || member.state == MemberRecord::State::Removed) continue;
     if (const auto lag = lagOf(member.id)) report.lags.push_back({member.id, *lag});
   }
-  links_.broadcast(ProblemReport{std::to_underlying(problem().code)}, problemProtocol);
-  links_.broadcast(report, reportingProtocol);
+  links_.broadcast(ProblemReport{std::to_underlying(problem().code)});
+  links_.broadcast(report);
   details_[server_.id] = std::make_shared<const MemberDetails>(ownDetails());
-  links_.broadcast(*details_[server_.id], detailsProtocol);
+  links_.broadcast(*details_[server_.id]);
 }
 
 std::optional<NoQuorum> StatusReporter::noQuorum(const ServerSet& answering) const {
@@ -200,8 +198,9 @@ Reason StatusReporter::whyNoLeader() const {
             "other member has. Check its list and its password, and the members' alarms."};
   }
   if (links_.isRejected() && links_.connected().empty()) {
-    return {Error::Code::Replaced, words("This member has no leader: ", links_.rejectionReason(),
-                                         ". ", howToReplace(settings_.names))};
+    return {Error::Code::Replaced,
+            std::format("This member has no leader: {}. {}", links_.rejectionReason(),
+                        howToReplace(settings_.names))};
   }
   const auto mixed = std::ranges::find(alarms_.all(), Error::Code::MixedHistories, &Alarm::code);
   if (mixed != alarms_.all().end())
@@ -212,9 +211,10 @@ Reason StatusReporter::whyNoLeader() const {
   }
   const std::optional<NoQuorum> count = noQuorum(links_.answering());
   if (!count) return {Error::Code::NoLeader, "No leader is known yet."};
-  return {Error::Code::NoLeader,
-          words("There is no leader: ", sentenceOf(*count), " Bring the others back, or run ",
-                settings_.names.recover, " if their data is lost.")};
+  return {
+      Error::Code::NoLeader,
+      std::format("There is no leader: {} Bring the others back, or run {} if their data is lost.",
+                  sentenceOf(*count), settings_.names.recover)};
 }
 
 Reason StatusReporter::whyStopped() const {

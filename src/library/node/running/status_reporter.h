@@ -52,11 +52,6 @@ class StatusReporter {
   void tick(Time now);
   void onPeerReport(LinkId link, ServerId from, const StatusReport& report);
   void onPeerReport(LinkId link, ServerId from, const ProblemReport& problem);
-  // As of that peer's last report.
-  Error::Code problemCodeOf(ServerId peer) const {
-    const Reports::Received* received = reports_.of(peer);
-    return received != nullptr ? received->problemCode : Error::Code::Other;
-  }
   // Returns false if they are invalid.
   bool onPeerDetails(ServerId from, const MemberDetails& details);
 

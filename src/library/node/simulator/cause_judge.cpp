@@ -78,10 +78,6 @@ bool CauseJudge::hasCause(const SimulatedMember& member, Error::Code code) {
     case Duplicate:
     case Stale:
     case MixedHistories: return hasCopy_ && isDisturbed;
-    case StandbyRefused:
-      return isDisturbed || std::ranges::any_of(cluster_.members, [](const SimulatedMember& it) {
-               return it.settings.maxVersion.has_value();
-             });
     case BootstrapWaits:
     case CommitStalled:
     case FetchFails:

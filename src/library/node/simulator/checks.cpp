@@ -1,5 +1,7 @@
 #include "node/simulator/checks.h"
 
+#include <format>
+
 #include "machine/entry.h"
 #include "raft/wire.h"
 
@@ -63,8 +65,8 @@ void Checks::checkRaises(const Propose& propose, const Server& leader) {
     if (raise == nullptr) continue;
     for (const ServerId member : leader.configuration.members() & raise->agreed) {
       if (everAllowed_[member] >= raise->version) continue;
-      timeline_.fail(words("member ", leader.id, " raises to version ", raise->version,
-                           " before member ", member, " knows it"));
+      timeline_.fail(std::format("member {} raises to version {} before member {} knows it",
+                                 leader.id, raise->version, member));
     }
     if (raise->version <= highestRaise_) continue;
     highestRaise_ = raise->version;

@@ -179,24 +179,15 @@ TEST_F(Clocks, ASetTimeThatIsReplacedDoesNotStopTheTime) {
   expectLockToEndOnTime();
 }
 
-TEST_F(Clocks, SetTimeClosesTheWayBackToReleasesThatWouldSkipIt) {
-  const auto format = [&] { return follower().folder.files().at("member").at(8); };
-  EXPECT_EQ(format(), 1);
-  ASSERT_TRUE(cluster.await(follower().setTime(5s)));
-  EXPECT_EQ(format(), 2);
-}
-
-TEST_F(Clocks, SetTimeIsRefusedWhileAMemberIsKeptReadyForAnEarlierRelease) {
+TEST_F(Clocks, SetTimeWorksWhileAMemberPinsTheVersion) {
   SimulatedMember& held = follower();
   held.crash(Crash::Kill);
   held.knownVersion = 2;
   held.settings.maxVersion = 1;
   ASSERT_TRUE(held.start());
   ASSERT_TRUE(write(held));
-  const Result<> set = cluster.await(leader().setTime(5s));
-  ASSERT_FALSE(set);
-  EXPECT_EQ(set.error().code, ChangeRefused);
-  EXPECT_THAT(set.error().message, HasSubstr("maxVersion"));
+  EXPECT_TRUE(cluster.await(leader().setTime(5s)));
+  EXPECT_TRUE(cluster.await(held.setTime(5s)));
 }
 
 }  // namespace

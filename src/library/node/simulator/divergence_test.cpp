@@ -1,5 +1,6 @@
 // Members whose states differ, on the simulator.
 #include <algorithm>
+#include <format>
 
 #include "node/simulator/members_fixture.h"
 
@@ -41,7 +42,8 @@ TEST_F(Divergence, AWrongLeaderServesNobodyAndGivesUpTheLead) {
   EXPECT_TRUE(write(besides(wrong)));
   const Status healthy = besides(wrong).status();
   EXPECT_EQ(healthy.problemCode, Error::Code::Diverged);
-  EXPECT_THAT(healthy.problem, HasSubstr(words("state of member ", wrong.status().id, " differs")));
+  EXPECT_THAT(healthy.problem,
+              HasSubstr(std::format("state of member {} differs", wrong.status().id)));
   for (const MemberStatus& each : healthy.members) {
     EXPECT_EQ(each.hasDiverged, each.id == wrong.status().id);
   }
@@ -206,7 +208,7 @@ TEST_F(Divergence, WithoutADigestDifferentRepliesAreReported) {
   for (int round = 0; round < 3; ++round) {  // later replies agree, and the report stays
     timeline.run(5s);
     EXPECT_THAT(odd.status().problem, HasSubstr("The replies of this member differ"));
-    EXPECT_THAT(leader().status().problem, HasSubstr(words("of member ", odd.status().id)));
+    EXPECT_THAT(leader().status().problem, HasSubstr(std::format("of member {}", odd.status().id)));
     EXPECT_TRUE(write(odd));
   }
 }

@@ -1,6 +1,7 @@
 // The speed of the disks, the links and the names of a simulated cluster. It lasts for a whole run.
 #pragma once
 #include <cstdint>
+#include <format>
 #include <string>
 
 #include "node/simulator/cluster.h"
@@ -25,14 +26,15 @@ struct Environment {
       member.jobTime = 200us;
       member.syncTime = syncTime;
       member.diskBytesPerSecond = diskBytesPerSecond;
-      member.ip = words("10.0.0.", member.number());
+      member.ip = std::format("10.0.0.{}", member.number());
     }
   }
 
   std::string text() const {
-    return words("syncs of ", syncTime / 1us, " µs, disks of ", diskBytesPerSecond,
-                 " bytes a second, a round trip of ", roundTrip / 1ms, " ms, links of ",
-                 linkBytesPerSecond, " bytes a second, lookups of ", lookupTime / 1ms, " ms");
+    return std::format(
+        "syncs of {} µs, disks of {} bytes a second, a round trip of {} ms, links of {} bytes a "
+        "second, lookups of {} ms",
+        syncTime / 1us, diskBytesPerSecond, roundTrip / 1ms, linkBytesPerSecond, lookupTime / 1ms);
   }
 };
 

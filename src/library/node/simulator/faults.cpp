@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/words.h"
 #include "wal/format.h"
 
 namespace raft::node::simulator {

@@ -1,5 +1,6 @@
 // Disks that fail, fill up, slow down and flip bits.
 #include <array>
+#include <format>
 
 #include "node/simulator/nemesis.h"
 #include "wal/format.h"
@@ -126,7 +127,7 @@ void Nemesis::flipBitIn(SimulatedMember& member, std::string_view prefix) {
   if (files.empty()) return;
   const auto& [name, size] = timeline_.oneOf(files);
   const std::uint64_t bit = timeline_.random.below(8 * size);
-  timeline_.note(words("a bit flips in byte ", bit / 8, " of ", member.folder.pathOf(name)));
+  timeline_.note(std::format("a bit flips in byte {} of {}", bit / 8, member.folder.pathOf(name)));
   ++timeline_.counters["stored bits flipped"];
   member.folder.flipBit(name, bit);
   swarm_.causes.onDamage(member);

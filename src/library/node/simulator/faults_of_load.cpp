@@ -1,4 +1,6 @@
 // Healthy members that seem dead: links with a low rate, large commands, long applies.
+#include <format>
+
 #include "node/simulator/faults.h"
 
 namespace raft::node::simulator {
@@ -7,7 +9,7 @@ namespace raft::node::simulator {
 void Faults::slowLinks() {
   const std::uint64_t rate = std::uint64_t{10'000} << timeline_.random.below(5);
   cluster_.network.bytesPerSecond = rate;
-  timeline_.after(drawDuration(words("links carry ", rate, " bytes a second")),
+  timeline_.after(drawDuration(std::format("links carry {} bytes a second", rate)),
                   [this] { cluster_.network.bytesPerSecond = 0; });
   for (std::uint64_t left = timeline_.random.below(3); left > 0; --left) {
     SimulatedMember* member = awakeMember();

@@ -3,6 +3,7 @@
 // A run has at most one such loss, in a cluster that is whole, and no removal or move beside it.
 // So the members that are left must be a majority.
 #include <algorithm>
+#include <format>
 
 #include "node/directory/file_kinds.h"
 #include "node/simulator/faults.h"
@@ -52,7 +53,7 @@ void Faults::addLearner() {
   manage(learner);
   const Duration stay = timeline_.upTo(end_ - timeline_.now());
   timeline_.note(
-      words(learner.name(), " joins, and ", absent.name(), " is away for ", stay / 1ms, " ms"));
+      std::format("{} joins, and {} is away for {} ms", learner.name(), absent.name(), stay / 1ms));
   cluster_.isolate(absent, stay);
   timeline_.after(stay - (stay / 100),
                   [this, leader, &learner] { leaveLeaderWith(*leader, learner); });

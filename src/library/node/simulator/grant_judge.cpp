@@ -1,6 +1,7 @@
 #include "node/simulator/grant_judge.h"
 
 #include <algorithm>
+#include <format>
 
 #include "raft/quorum.h"
 
@@ -44,7 +45,7 @@ void GrantJudge::stepped(const SimulatedMember& member, const Effects& effects,
     const Message& message = each.envelope.message;
     const auto* answer = std::get_if<PreVote::Response>(&message);
     if (answer ? answer->voteGranted : std::holds_alternative<PreVote::Request>(message))
-      timeline_.fail(words("member ", server.id, " joins an election despite its promise"));
+      timeline_.fail(std::format("member {} joins an election despite its promise", server.id));
   }
 }
 

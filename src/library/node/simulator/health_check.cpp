@@ -1,6 +1,7 @@
 #include "node/simulator/health_check.h"
 
 #include <algorithm>
+#include <format>
 
 namespace raft::node::simulator {
 
@@ -118,7 +119,7 @@ void checkThatOnlyStoringMembersCount(Cluster& cluster, std::vector<SimulatedMem
     if (member->isUp()) checkViewOf(*member, sick, timeline);
   }
   if (asked.isAwake() && disks.succeeds(asked.transfer(sick.last(), 1s)))
-    timeline.fail(words("member ", sick.last(), " leads, although it cannot store"));
+    timeline.fail(std::format("member {} leads, although it cannot store", sick.last()));
 }
 
 }  // namespace raft::node::simulator

@@ -1,4 +1,6 @@
 // A member counts if it can store, however slowly, and only then. See also health_check.h.
+#include <format>
+
 #include "node/simulator/members_fixture.h"
 
 namespace raft::node::simulator::health_test {
@@ -90,7 +92,7 @@ TEST_F(Health, ARemovalIsRefusedForGoodIfADiskHasHungWhileIdle) {
   const Result<> removed = cluster.await(follower().remove(leader().lastId(), 2s));
   ASSERT_FALSE(removed);
   EXPECT_EQ(removed.error().code, Error::Code::ChangeRefused);
-  EXPECT_THAT(removed.error().message, HasSubstr(words("Member ", hung.lastId(), " has not")));
+  EXPECT_THAT(removed.error().message, HasSubstr(std::format("Member {} has not", hung.lastId())));
   timeline.run(5s);
   EXPECT_EQ(leader().status().failureTolerance, 1U);
 }

@@ -1,6 +1,7 @@
 #include "node/simulator/idle_checks.h"
 
 #include <algorithm>
+#include <format>
 
 #include "wal/format.h"
 
@@ -37,7 +38,8 @@ void checkThatBudgetsAreWhole(Cluster& cluster, const std::vector<SimulatedMembe
   for (const SimulatedMember* member : members) {
     cluster.timeline.runUntil([&] { return member->budgetInUse() == nullptr; }, 5s);
     if (const char* what = member->budgetInUse())
-      cluster.timeline.fail(words("long after the faults, ", member->name(), " still has ", what));
+      cluster.timeline.fail(
+          std::format("long after the faults, {} still has {}", member->name(), what));
   }
 }
 

@@ -2,12 +2,12 @@
 #pragma once
 #include <algorithm>
 #include <cstdint>
+#include <format>
 #include <functional>
 #include <map>
 #include <utility>
 
 #include "node/simulator/timeline.h"
-#include "node/words.h"
 #include "raft/server.h"
 
 namespace raft::node::simulator {
@@ -32,9 +32,11 @@ class LeaseChecks {
       if (server == nullptr) continue;
       ++timeline_.counters["leases checked"];
       if (server->currentTerm < ledTerm_)
-        timeline_.fail(words("m", member, " holds a lease, and term ", ledTerm_, " has a leader"));
+        timeline_.fail(
+            std::format("m{} holds a lease, and term {} has a leader", member, ledTerm_));
       if (server->commitIndex < committed_)
-        timeline_.fail(words("m", member, " holds a lease without the commit of ", committed_));
+        timeline_.fail(
+            std::format("m{} holds a lease without the commit of {}", member, committed_));
     }
   }
 

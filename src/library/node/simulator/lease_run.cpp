@@ -1,5 +1,7 @@
 // Seeded runs that depose one leader after another, among members with unequal timeouts. Several
 // faults come within one lease, which they seldom do in the other runs.
+#include <format>
+
 #include "node/simulator/nemesis.h"
 #include "node/simulator/run.h"
 
@@ -48,7 +50,8 @@ class LeaseRun {
     while (timeline_.now() < end && timeline_.failure().empty()) {
       SimulatedMember& member = timeline_.oneOf(cluster_.members);
       if (member.isAwake())
-        member.call({.kind = timeline_.oneIn(3) ? Write : Read, .value = words(++values_)}, 1s);
+        member.call(
+            {.kind = timeline_.oneIn(3) ? Write : Read, .value = std::format("{}", ++values_)}, 1s);
       timeline_.run(timeline_.upTo(200ms));
     }
   }

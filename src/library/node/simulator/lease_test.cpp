@@ -59,20 +59,22 @@ TEST_F(Leases, DelayAFailoverByOneTimeout) {
   EXPECT_LT(timeToRead(survivor), 300ms + 7 * 60ms);
 }
 
-TEST_F(Leases, AMemberThatMayRollBackPromisesNothing) {
-  SimulatedMember& held = follower();
-  SimulatedMember& without = cluster.members[held.number() % 3];
-  held.settings.maxVersion = 1;
+TEST_F(Leases, OnlyAMemberWithoutTheOptionPromisesNothing) {
+  SimulatedMember& pinned = follower();
+  SimulatedMember& without = cluster.members[pinned.number() % 3];
+  ASSERT_NE(&without, &leader());
+  pinned.settings.maxVersion = 1;
   without.settings.leaseReads = false;
-  for (SimulatedMember* member : {&held, &without}) {
-    EXPECT_LT(timeToRead(leader()), 1ms);
+  for (SimulatedMember* member : {&pinned, &without}) {
     restart(*member);
     EXPECT_FALSE(hasEarlierFormat(*member));
     timeline.run(1s);
-    EXPECT_TRUE(hasEarlierFormat(*member));
-    EXPECT_EQ(timeline.story().contains(member->name() + " reports: This member grants no leases"),
-              member == &held);
+    EXPECT_EQ(hasEarlierFormat(*member), member == &without);
+    EXPECT_LT(timeToRead(leader()), 1ms);
   }
+  pinned.settings.leaseReads = false;
+  restart(pinned);
+  timeline.run(1s);
   EXPECT_GE(timeToRead(leader()), 60ms);
 }
 

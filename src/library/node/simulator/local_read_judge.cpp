@@ -1,6 +1,7 @@
 #include "node/simulator/local_read_judge.h"
 
 #include <algorithm>
+#include <format>
 #include <iterator>
 #include <utility>
 
@@ -62,7 +63,7 @@ void LocalReadJudge::read(SimulatedMember& member, int left) {
 void LocalReadJudge::checkState(const SimulatedMember& member, Index least) {
   const Status status = member.status();
   const auto demand = [&](bool holds, const char* otherwise) {
-    if (!holds) timeline_.fail(words("a local read at ", member.name(), " ", otherwise));
+    if (!holds) timeline_.fail(std::format("a local read at {} {}", member.name(), otherwise));
   };
   ++timeline_
         .counters[status.leader ? "local reads with a leader" : "local reads without a leader"];

@@ -1,6 +1,9 @@
 // A lock ends on time if the times of commands are as far apart as the commands really are.
 #pragma once
+#include <format>
+
 #include "node/simulator/cluster.h"
+#include "node/words.h"
 
 namespace raft::node::simulator {
 
@@ -29,10 +32,10 @@ inline void checkThatALockEndsOnTime(Cluster& cluster) {
   leader->useNode([&](const Node& node) { shown = node.time(); });
   const Duration lead = shown - cluster.checks.time.lastTime();
   if (lead < 0s || lead > 2 * writes + cluster.network.latency)
-    timeline.fail(words("time() is ", lead / 1us, " µs ahead of the last command"));
+    timeline.fail(std::format("time() is {} µs ahead of the last command", lead / 1us));
   if (lock - lock / 100 <= passed && passed <= lock + 2 * writes + cluster.network.latency) return;
-  timeline.fail(
-      words("in a lock's ", spanText(lock), ", the cluster's time moves by ", spanText(passed)));
+  timeline.fail(std::format("in a lock's {}, the cluster's time moves by {}", spanText(lock),
+                            spanText(passed)));
 }
 
 }  // namespace raft::node::simulator

@@ -1,5 +1,6 @@
 #include "node/simulator/member.h"
 
+#include <format>
 #include <utility>
 
 #include "node/wire/frame.h"
@@ -28,7 +29,7 @@ Result<> SimulatedMember::start() {
 
 Result<> SimulatedMember::open() {
   timeline_.note(
-      words(name(), " starts at ", settings.address, ", and knows version ", knownVersion));
+      std::format("{} starts at {}, and knows version {}", name(), settings.address, knownVersion));
   process_ = std::make_unique<Process>();
   process_->machine = service != nullptr ? service->attach() : newMachine();
   const auto ofService = service != nullptr ? serviceSettings.onHistoryLost : nullptr;
@@ -69,7 +70,8 @@ void SimulatedMember::drawLease(Random& random) {
   settings.leaseReads = random.below(4) != 0;
   process_->clockPercent = percents[random.below(percents.size())];
   if (settings.leaseReads)
-    timeline_.note(words(name(), " has leases, by a clock at ", process_->clockPercent, " %"));
+    timeline_.note(
+        std::format("{} has leases, by a clock at {} %", name(), process_->clockPercent));
 }
 
 void SimulatedMember::crash(Crash crash) {

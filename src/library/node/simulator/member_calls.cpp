@@ -1,4 +1,5 @@
 // The calls at a simulated member. Each must end once, and in time.
+#include <format>
 #include <utility>
 
 #include "node/simulator/member.h"
@@ -112,7 +113,8 @@ FutureResult<void> SimulatedMember::remove(ServerId id, Duration timeout) {
 FutureResult<void> SimulatedMember::promote(ServerId id, Duration timeout) {
   const Time deadline = ownTime(timeline_.now() + timeout);
   FutureResult<void> answer;
-  process_->node->promote(id, deadline, storeResultIn(answer, deadline, words("promote ", id)));
+  process_->node->promote(id, deadline,
+                          storeResultIn(answer, deadline, std::format("promote {}", id)));
   return answer;
 }
 

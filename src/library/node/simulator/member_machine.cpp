@@ -1,4 +1,6 @@
 // The state machine of a simulated member, and what a crash does to its store.
+#include <format>
+
 #include "node/directory/file_kinds.h"
 #include "node/offline/rescue.h"
 #include "node/simulator/member.h"
@@ -83,7 +85,8 @@ void SimulatedMember::loseCommits() {
   const std::uint64_t reach = timeline_.oneIn(2) ? all : std::min<std::uint64_t>(all, 5);
   store.commits.resize(all - timeline_.random.below(reach));
   const Contents& kept = store.commits.back();
-  timeline_.note(words(name(), "'s store falls back from '", last.mark, "' to '", kept.mark, "'"));
+  timeline_.note(
+      std::format("{}'s store falls back from '{}' to '{}'", name(), last.mark, kept.mark));
   if (kept.commands != last.commands) ++timeline_.counters["stores set back"];
   if (kept.timeSets != last.timeSets) ++timeline_.counters["stores set back across a setTime"];
   if (kept.commands != 0 && kept.lastVersion != last.lastVersion)

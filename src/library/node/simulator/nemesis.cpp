@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <utility>
 
 namespace raft::node::simulator {
@@ -141,8 +142,8 @@ void Nemesis::jumpClock() {
   SimulatedMember& member = victim();
   const Duration farthest = timeline_.oneIn(2) ? 8h : Duration(3s);
   member.wallOffset = timeline_.upTo(2 * farthest) - farthest;
-  timeline_.note(words(member.name(), "'s wall clock jumps to ", member.wallOffset / 1ms,
-                       " ms from the true time"));
+  timeline_.note(std::format("{}'s wall clock jumps to {} ms from the true time", member.name(),
+                             member.wallOffset / 1ms));
   if (timeline_.oneIn(2))
     timeline_.after(timeline_.upTo(1s), [&member] { member.wallOffset = {}; });
   if (timeline_.oneIn(2)) return;
@@ -248,7 +249,7 @@ void Nemesis::cutOffLeader() {
 void Nemesis::cutOff(SimulatedMember& leader) {
   Network& network = cluster_.network;
   const Duration duration = timeline_.upTo(1500ms);
-  timeline_.note(words(leader.name(), " is cut off for up to ", duration / 1ms, " ms"));
+  timeline_.note(std::format("{} is cut off for up to {} ms", leader.name(), duration / 1ms));
   if (leader.isUp() && timeline_.oneIn(2)) leader.pause(duration);
   if (timeline_.oneIn(2)) network.reset(leader.number(), duration);  // a false hint of a crash
   for (const SimulatedMember& other : cluster_.members) {

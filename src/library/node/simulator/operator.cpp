@@ -2,11 +2,13 @@
 #include "node/simulator/operator.h"
 
 #include <algorithm>
+#include <format>
 #include <iterator>
 #include <utility>
 
 #include "node/offline/retiring_recovery.h"
 #include "node/simulator/run.h"
+#include "node/words.h"
 
 namespace raft::node::simulator {
 
@@ -150,10 +152,11 @@ void Operator::launch(Volume& volume) {
     return text;
   };
   const Settings& settings = member.settings;
-  timeline_.note(words(
-      member.name(), " is for ", volume.lineage.side == Side::Staging ? "staging" : "production",
-      ", password '", member.password, "'", listOf(", bootstrap", settings.bootstrap),
-      listOf(", cluster", settings.cluster), listOf(", join", settings.join)));
+  timeline_.note(std::format("{} is for {}, password '{}'{}{}{}", member.name(),
+                             volume.lineage.side == Side::Staging ? "staging" : "production",
+                             member.password, listOf(", bootstrap", settings.bootstrap),
+                             listOf(", cluster", settings.cluster),
+                             listOf(", join", settings.join)));
   const bool isEmpty = !readRosterFile(member.folder).value_or(std::nullopt);
   if (isEmpty && volume.lineage.lacksFile) swarm_.causes.onMixUp();
   if (isEmpty && readRosterFile(member.folder))
@@ -175,7 +178,8 @@ void Operator::launch(Volume& volume) {
 
 const Operator::Copy& Operator::takeCopy(Volume& volume) {
   judge_.noteAdmission(volume);
-  timeline_.note(words(volume.member.name(), "'s directory becomes copy ", copies_.size()));
+  timeline_.note(
+      std::format("{}'s directory becomes copy {}", volume.member.name(), copies_.size()));
   volume.lineage.isCopied = true;
   copies_.push_back({&volume, volume.member.folder.files(), volume.lineage, volume.member.store});
   return copies_.back();
@@ -192,7 +196,7 @@ void Operator::overwrite(Volume& volume, const Copy& copy) {
   volume.lineage = copy.lineage;
   volume.lineage.hasGivenId = true;
   volume.lineage.directory = ++directories_;
-  timeline_.note(words(volume.member.name(), " gets copy ", &copy - copies_.data()));
+  timeline_.note(std::format("{} gets copy {}", volume.member.name(), &copy - copies_.data()));
 }
 
 bool Operator::tryToRecover(Volume& volume, bool mustRetire) {
@@ -212,7 +216,8 @@ bool Operator::tryToRecover(Volume& volume, bool mustRetire) {
       volume.member.folder, std::move(*survivor), timeline_.random.next());
   if (!done) timeline_.fail(volume.member.name() + " is not recovered: " + done.error().message);
   if (done && retires) judge_.retirements().ordered(old, volume.lineage.side, *done);
-  timeline_.note(words(volume.member.name(), " is recovered", retires ? ", as the successor" : ""));
+  timeline_.note(
+      std::format("{} is recovered{}", volume.member.name(), retires ? ", as the successor" : ""));
   ++timeline_.counters["recoveries"];
   swarm_.causes.onCopy(volume.member);  // the old cluster has this member, too
   // The cluster is new, but the directory keeps the identity that its copies have.
@@ -294,7 +299,7 @@ void Operator::deleteFile(Volume& volume) {
   if (files.empty()) return;
   const auto place = static_cast<std::int64_t>(timeline_.random.below(files.size()));
   const std::string& name = std::next(files.begin(), place)->first;
-  timeline_.note(words(volume.member.name(), " loses ", name));
+  timeline_.note(std::format("{} loses {}", volume.member.name(), name));
   volume.member.folder.erase(name);
   volume.lineage.lacksFile = true;
   volume.lineage.lacksFirstStore |= name.starts_with(fileName(FileKind::StoreFirst));
@@ -338,7 +343,7 @@ void Operator::changePassword(Volume& volume) {
   if (configurations_[0].password == configurations_[1].password) return;
   std::string& password = configurationOf(volume).password;
   if (password.empty()) return;
-  password = words("new", ++passwords_);
+  password = std::format("new{}", ++passwords_);
   timeline_.note("the password of " + volume.member.name() + " changes");
 }
 

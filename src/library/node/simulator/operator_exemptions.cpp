@@ -1,5 +1,6 @@
 // What the operator's judge excuses, each with the proof that the operator has caused it.
 #include <algorithm>
+#include <format>
 
 #include "node/simulator/operator_judge.h"
 #include "raft/quorum.h"
@@ -48,8 +49,9 @@ void OperatorJudge::checkRestore(const Leadership& leadership, const History& ab
   if (!ledger_.wasTaken(leader.key(), abandoned.committed, lost) &&
       !(lost < leadership.firstIndex.value &&
         ledger_.wasTaken(leader.key(), leadership.entries, lost))) {
-    return timeline_.fail(words(leader.volume.member.name(), " leads without the committed entry ",
-                                lost, ", which the operator has taken from no member"));
+    return timeline_.fail(std::format(
+        "{} leads without the committed entry {}, which the operator has taken from no member",
+        leader.volume.member.name(), lost));
   }
   if (witnessesOf(abandoned).empty()) return exempt(takenEntries);
   checkSecondCluster(leader, &abandoned, true);
@@ -101,8 +103,9 @@ void OperatorJudge::checkReusedTerm(const Process& process, const Leadership& le
           : process.volume.lineage.entries.at(matchIndex.value).term == leadership.term;
   isOver_ = isHidden && ledger_.isForked(process.key()) && hasRivalsEntry(process, leadership);
   if (isOver_) return exempt(reusedTerm);
-  timeline_.fail(words(process.volume.member.name(), " acknowledges entry ", matchIndex, " to ",
-                       leadership.leader->volume.member.name(), ", but does not store it"));
+  timeline_.fail(std::format("{} acknowledges entry {} to {}, but does not store it",
+                             process.volume.member.name(), matchIndex,
+                             leadership.leader->volume.member.name()));
 }
 
 // `sender` is the leader whose snapshot replaces the entries, or null. Members compare only terms.
@@ -119,8 +122,8 @@ void OperatorJudge::checkLastCopy(const Process& process, std::size_t firstDelet
   isOver_ = sender != nullptr && termsOf(sender->entries) == termsOf(lineage.entries) &&
             ledger_.isForked(process.key()) && hasRivalsEntry(process, *sender);
   if (isOver_) return exempt(reusedTerm);
-  timeline_.fail(words(process.volume.member.name(), " deletes entry ", firstDeleted,
-                       ", which it has known as committed"));
+  timeline_.fail(std::format("{} deletes entry {}, which it has known as committed",
+                             process.volume.member.name(), firstDeleted));
 }
 
 // Whether some term has had two leaders: the member has an entry of one, which its present leader

@@ -1,6 +1,7 @@
 #include "node/simulator/operator_judge.h"
 
 #include <algorithm>
+#include <format>
 #include <ranges>
 #include <utility>
 
@@ -224,7 +225,8 @@ void OperatorJudge::checkAcknowledgement(Process& process, Leadership& leadershi
   const SimulatedMember& member = process.volume.member;
   const std::string leader = leadership.leader->volume.member.name();
   if (leadership.leader->side != process.side)
-    return timeline_.fail(words(member.name(), " has joined ", leader, " of the other cluster"));
+    return timeline_.fail(
+        std::format("{} has joined {} of the other cluster", member.name(), leader));
   leadership.firstFollowers.try_emplace(process.id, &process);
   if (matchIndex < leadership.firstIndex || matchIndex.value >= leadership.entries.size()) return;
   const StoredEntry& stored = process.volume.lineage.entries.at(matchIndex.value);
@@ -264,18 +266,19 @@ void OperatorJudge::call(const Volume& volume, ClientRequest::Kind kind,
     if (kind == ClientRequest::Kind::Append && !isOver_) checkAppend(process, value, reply);
     then(reply.has_value());
   };
-  volume.member.callUnchecked({.kind = kind, .value = words(value, ",")}, 1s, done);
+  volume.member.callUnchecked({.kind = kind, .value = std::format("{},", value)}, 1s, done);
 }
 
 void OperatorJudge::checkAppend(const Process& process, std::uint64_t value,
                                 const Result<std::string>& reply) {
   const std::string name = process.volume.member.name();
-  if (reply && !words(",", *reply).ends_with(words(",", value, ",")))
-    timeline_.fail(words(name, " answers the append of ", value, " with '", *reply, "'"));
+  if (reply && !std::format(",{}", *reply).ends_with(std::format(",{},", value)))
+    timeline_.fail(std::format("{} answers the append of {} with '{}'", name, value, *reply));
   if (reply || reply.error().kind != Error::Kind::NotDone) return;
   refusedValues_.insert(value);
   if (servedValues_.contains(value))
-    timeline_.fail(words(name, " calls the append of ", value, " not done, but it took effect"));
+    timeline_.fail(
+        std::format("{} calls the append of {} not done, but it took effect", name, value));
 }
 
 void OperatorJudge::checkValues(const Process& process, std::string reply) {
@@ -285,8 +288,8 @@ void OperatorJudge::checkValues(const Process& process, std::string reply) {
     const std::uint64_t value = takeNumber(rest);
     const bool isRepeated = !values.insert(value).second;
     if (!isRepeated && !refusedValues_.contains(value)) continue;
-    timeline_.fail(words(process.volume.member.name(), " serves ", value,
-                         isRepeated ? " twice" : ", whose append was not done"));
+    timeline_.fail(std::format("{} serves {}{}", process.volume.member.name(), value,
+                               isRepeated ? " twice" : ", whose append was not done"));
   }
   servedValues_.merge(values);
 }
@@ -295,8 +298,9 @@ void OperatorJudge::checkReply(const Process& process, const std::string& reply,
                                const History* before, std::uint64_t observedBefore) {
   const SimulatedMember& member = process.volume.member;
   if (const Process* other = process.refusesFor; other != nullptr && other->isUp()) {
-    return timeline_.fail(words(member.name(), " serves beside ", other->volume.member.name(),
-                                ", which it knows to be of another cluster"));
+    return timeline_.fail(
+        std::format("{} serves beside {}, which it knows to be of another cluster", member.name(),
+                    other->volume.member.name()));
   }
   const Status status = member.status();
   const Leadership* leadership = leadershipOf(process, status.term, status.leader.value_or(0));
@@ -311,7 +315,7 @@ void OperatorJudge::checkReply(const Process& process, const std::string& reply,
   if (reply.starts_with(observed)) {
     observed = reply;
   } else if (!observed.starts_with(reply)) {
-    timeline_.fail(words(member.name(), " serves '", reply, "' after '", observed, "'"));
+    timeline_.fail(std::format("{} serves '{}' after '{}'", member.name(), reply, observed));
   }
 }
 

@@ -1,6 +1,7 @@
 #include "node/simulator/operator_ledger.h"
 
 #include <algorithm>
+#include <format>
 
 #include "node/members/stored.h"
 
@@ -20,12 +21,12 @@ void notePromises(Lineage& lineage, const Server& server) {
 // Empty if the state keeps all promises.
 std::string brokenPromise(const Promises& promises, const Persistent& state) {
   const auto& [entries, term, vote, commit] = promises;
-  if (state.currentTerm < term) return words("term ", term);
+  if (state.currentTerm < term) return std::format("term {}", term);
   if (state.currentTerm == term && vote && state.votedFor != vote)
-    return words("the vote of term ", term);
+    return std::format("the vote of term {}", term);
   const bool isInSnapshot = entries.size() <= state.log.baseIndex().value + 1;
   if (isInSnapshot || state.log.matches(entries.size() - 1, entries.back().term)) return {};
-  return words("entry ", entries.size() - 1);
+  return std::format("entry {}", entries.size() - 1);
 }
 
 }  // namespace
@@ -44,7 +45,7 @@ void OperatorLedger::started(const Volume& volume) {
   if (!log) return timeline_.fail(member.name() + " starts without a log: " + log.error().message);
   const std::string lost = brokenPromise(volume.lineage.promises, log->state());
   if (lost.empty()) return;
-  timeline_.fail(words(member.name(), " restarts without ", lost, ", which it had promised"));
+  timeline_.fail(std::format("{} restarts without {}, which it had promised", member.name(), lost));
 }
 
 void OperatorLedger::stepped(ClusterKey key, Volume& volume, const Effects& effects,
@@ -76,8 +77,8 @@ void OperatorLedger::noteFork(Account& account, const Volume& volume, ServerId i
   for (std::size_t i = kept; i < seat.promised.size(); ++i)
     account.taken.insert(seat.promised[i].hash);
   if (std::exchange(account.isForked, true)) return;
-  timeline_.note(words(volume.member.name(), " forks its cluster as member ", id));
-  if (!seat.hasGivenId) timeline_.fail(words("the cluster has given the id ", id, " twice"));
+  timeline_.note(std::format("{} forks its cluster as member {}", volume.member.name(), id));
+  if (!seat.hasGivenId) timeline_.fail(std::format("the cluster has given the id {} twice", id));
 }
 
 // The checkers need a step's input only for durability, which started() covers.

@@ -1,6 +1,7 @@
 // The end of an operator's run: it keeps one side, and does what the members' problems say, until
 // all of them serve as one cluster.
 #include <algorithm>
+#include <format>
 #include <memory>
 
 #include "node/members/stored.h"
@@ -107,7 +108,7 @@ std::set<const Volume*> Operator::probe(const std::vector<Volume*>& volumes) {
   for (const Volume* volume : volumes) {
     if (serving->contains(volume) || !volume->member.isUp() || isOver()) continue;
     const std::string problem = volume->member.status().problem;
-    timeline_.note(words(volume->member.name(), " does not serve: ", problem));
+    timeline_.note(std::format("{} does not serve: {}", volume->member.name(), problem));
     if (problem.empty() && silent.contains(volume))
       timeline_.fail(volume->member.name() + " cannot serve, and names no problem");
   }

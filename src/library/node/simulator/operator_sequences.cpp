@@ -1,5 +1,6 @@
 // Sequences that lead to the edge of an exemption, and that single steps seldom form.
 #include <algorithm>
+#include <format>
 #include <ranges>
 
 #include "node/offline/rescue.h"
@@ -127,7 +128,7 @@ void Operator::replaceSite(void (Operator::*rescue)(Volume&)) {
                        configurations_[0].password != configurations_[1].password &&
                        timeline_.oneIn(2);
   if (rotates) {  // the lost members have missed the end of a rotation
-    const std::string next = words("new", ++passwords_);
+    const std::string next = std::format("new{}", ++passwords_);
     for (Volume* volume : all) volume->member.secondPassword = next;
     survivor.member.password = configurationOf(survivor).password = next;
   }

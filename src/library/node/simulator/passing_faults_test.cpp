@@ -2,6 +2,7 @@
 // a request that nobody sends again. Here the deadline is an hour away, and no other call helps.
 #include <array>
 #include <cstdint>
+#include <format>
 #include <functional>
 #include <optional>
 #include <string>
@@ -38,10 +39,10 @@ struct Case {
   Onset onset;
 
   std::string text() const {
-    return words(callNames.at(std::to_underlying(call)), " at ",
-                 partNames.at(std::to_underlying(caller)), "; the fault strikes ",
-                 partNames.at(std::to_underlying(victim)), " ",
-                 onsetNames.at(std::to_underlying(onset)), " the call");
+    return std::format(
+        "{} at {}; the fault strikes {} {} the call", callNames.at(std::to_underlying(call)),
+        partNames.at(std::to_underlying(caller)), partNames.at(std::to_underlying(victim)),
+        onsetNames.at(std::to_underlying(onset)));
   }
 };
 

@@ -75,6 +75,22 @@ TEST_F(WithPassword, AnEarlierReleaseOrAClaimedIdDoesNotOpenTheDoor) {
   expectStaysOut(claimant);
 }
 
+TEST_F(WithPassword, AMemberOfAnOlderReleaseIsRefusedWithTheWayOut) {
+  for (const std::uint32_t version : {1U, oldestProtocolVersion - 1}) {
+    SimulatedMember& old = follower();
+    old.crash(Crash::Kill);
+    tap(old, [version](Packet& packet) {
+      if (auto* hello = std::get_if<Hello>(&packet)) hello->version = version;
+    });
+    ASSERT_TRUE(old.start());
+    EXPECT_FALSE(read(old));
+    EXPECT_TRUE(leader().hasReported("Upgrade all members to 0.17.0 first, or stop all members"));
+    tap(old, [](Packet&) {});
+    restart(old);
+    EXPECT_TRUE(write(old));
+  }
+}
+
 TEST_F(WithPassword, AProofServesOnce) {
   PasswordResponse recorded;
   SimulatedMember& member = joiner();

@@ -1,5 +1,7 @@
 #include "node/simulator/promise_checks.h"
 
+#include <format>
+
 #include "node/members/stored.h"
 #include "node/wire/protocol.h"
 #include "raft/wire.h"
@@ -50,8 +52,8 @@ void PromiseChecks::check(const SimulatedMember& member, const Envelope& envelop
   disk = std::move(*read);
   ++timeline_.counters["promises checked"];
   if (const char* lack = lackOf(disk, envelope)) {
-    timeline_.fail(words(member.name(), " promises ", lack, " to member ", envelope.to, " in term ",
-                         termOf(message), ", and has not synced that"));
+    timeline_.fail(std::format("{} promises {} to member {} in term {}, and has not synced that",
+                               member.name(), lack, envelope.to, termOf(message)));
   }
 }
 

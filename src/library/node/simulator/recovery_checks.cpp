@@ -1,6 +1,7 @@
 #include "node/simulator/recovery_checks.h"
 
 #include <algorithm>
+#include <format>
 #include <tuple>
 
 #include "node/directory/obsolete_files.h"
@@ -51,11 +52,11 @@ class RecoveryTrial {
   static constexpr std::uint64_t roomWithoutCopy = storeBytes / 2;
 
   void fail(const std::string& what) {
-    timeline_.fail(words("A recovery of ", member_.name(), " ", what));
+    timeline_.fail(std::format("A recovery of {} {}", member_.name(), what));
   }
   template <class T>
   bool require(const wal::Result<T>& result, std::string_view what) {
-    if (!result) fail(words(what, ": ", result.error().message));
+    if (!result) fail(std::format("{}: {}", what, result.error().message));
     return result.has_value();
   }
   Contents data() const {
@@ -173,7 +174,7 @@ class RecoveryTrial {
       ++timeline_.counters["recoveries despite a damaged log"];
     }
     if (wholeUpTo_ != Index{0} && stopBefore_ <= wholeUpTo_)
-      fail(words("refuses whole data up to entry ", wholeUpTo_, ": ", plain.error().message));
+      fail(std::format("refuses whole data up to entry {}: {}", wholeUpTo_, plain.error().message));
     return stopBefore_ > wholeUpTo_;
   }
 

@@ -170,14 +170,16 @@ TEST_F(Regions, OnlyPromoteGivesAStandbyAVote) {
   EXPECT_TRUE(statusOf(standby).isVoter && !statusOf(standby).isStandby);
 }
 
-TEST_F(Regions, TheFirstStandbyWaitsForAMemberOfAnUnknownRelease) {
+TEST_F(Regions, AStandbyJoinsWhileOneMemberIsDownAndAnotherPinsTheVersion) {
+  stop(second);
+  second.knownVersion = 2;
+  second.settings.maxVersion = 1;
+  ASSERT_TRUE(second.start());
   stop(third);
   SimulatedMember& standby = startStandby();
   timeline.run(3s);
-  EXPECT_EQ(standby.status().problemCode, Error::Code::StandbyRefused);
-  EXPECT_THAT(standby.status().problem, HasSubstr("member 3 is not connected"));
-  ASSERT_TRUE(third.start());
   EXPECT_TRUE(write(standby));
+  EXPECT_TRUE(statusOf(standby).isStandby);
 }
 
 TEST(Standby, InABootstrapListIsNoFounder) {

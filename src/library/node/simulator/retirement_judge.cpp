@@ -1,6 +1,7 @@
 #include "node/simulator/retirement_judge.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "node/members/stored.h"
@@ -84,8 +85,8 @@ void RetirementJudge::started(Volume& volume) {
 void RetirementJudge::served(const Volume& volume) {
   for (const Process& it : processes_) {
     if (&it.volume != &volume || !it.isUp || !it.successor || !retires(*it.successor, it)) continue;
-    timeline_.fail(words(volume.member.name(), " serves beside its successor ",
-                         it.successor->volume.member.name()));
+    timeline_.fail(std::format("{} serves beside its successor {}", volume.member.name(),
+                               it.successor->volume.member.name()));
   }
 }
 

@@ -1,6 +1,7 @@
 #include "node/simulator/rewind_judge.h"
 
 #include <algorithm>
+#include <format>
 #include <ranges>
 
 #include "machine/replicated.h"
@@ -57,7 +58,7 @@ void RewindJudge::afterTurn(const SimulatedMember& member) {
   if (std::exchange(progress.applied, applied) == applied) return;
   const std::uint64_t digest = member.digest();
   if (digests_.emplace(applied, digest).first->second != digest)
-    timeline_.fail(words(member.name(), " has another state after entry ", applied));
+    timeline_.fail(std::format("{} has another state after entry {}", member.name(), applied));
   if (member.serviceSettings.history != 0s && timeline_.oneIn(60)) check(member);
 }
 
@@ -149,14 +150,14 @@ void RewindJudge::checkIdle(const SimulatedMember& member) {
   timeline_.runUntil([&] { return member.isUp() && member.status().commitIndex >= stored; }, 15s);
   timeline_.run(1s);
   if (checkAt(member, {}, true) < stored && !hasFlippedBit(member))
-    timeline_.fail(words("a rewind of ", member.name(), " doubts the old commit ", stored));
+    timeline_.fail(std::format("a rewind of {} doubts the old commit {}", member.name(), stored));
 }
 
 // Returns the last entry that the rewind calls committed. Later snapshots than the given one rot.
 Index RewindJudge::checkAt(const SimulatedMember& member, const RewindTarget& target,
                            bool mustReach, Index lastWholeSnapshot) {
-  const auto fail = [&](const auto&... why) {
-    timeline_.fail(words("a rewind of ", member.name(), " ", why...));
+  const auto fail = [&](const std::string& why) {
+    timeline_.fail(std::format("a rewind of {} {}", member.name(), why));
   };
   wal::MemoryFolder copy;
   for (const auto& [name, bytes] : member.folder.files()) {
@@ -168,26 +169,27 @@ Index RewindJudge::checkAt(const SimulatedMember& member, const RewindTarget& ta
   const auto found = rewind(copy, *machine, target);
   const bool isWhole = !hasFlippedBit(member);
   if (!found) {
-    if (mustReach && isWhole) fail("fails: ", found.error().message);
+    if (mustReach && isWhole) fail(std::format("fails: {}", found.error().message));
     return 0;
   }
   const Index last = found->last;
   if (last != target.index.value_or(last) || found->time > target.time)
-    fail("misses its target, at entry ", last);
+    fail(std::format("misses its target, at entry {}", last));
   const Progress& truth = members_[member.number()];
-  if (found->committed > truth.known) fail("calls entry ", found->committed, " committed");
+  if (found->committed > truth.known)
+    fail(std::format("calls entry {} committed", found->committed));
   // A log that damage has cut short may lack the records that replaced its uncommitted entries.
   const bool isCutShort = found->logEnd < truth.stored;
-  if (isCutShort && isWhole) fail("misses the committed entry ", truth.stored);
+  if (isCutShort && isWhole) fail(std::format("misses the committed entry {}", truth.stored));
   const Index committed = isCutShort ? found->committed : std::max(found->committed, truth.stored);
   ++timeline_.counters[last > committed ? "rewinds with uncommitted entries" : "rewinds"];
   if (last > committed) return found->committed;
   if (digests_.contains(last) && digests_.at(last) != machine->digest())
-    fail("has a wrong state after entry ", last);
+    fail(std::format("has a wrong state after entry {}", last));
   const auto next = times_.upper_bound(last);
   if (!target.index && next != times_.end() && next->first <= committed &&
       next->second <= target.time)
-    fail("stops early, at entry ", last);
+    fail(std::format("stops early, at entry {}", last));
   return found->committed;
 }
 

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <csignal>
 #include <cstdlib>
+#include <format>
 #include <iostream>
 #include <optional>
 #include <ranges>
@@ -11,7 +12,6 @@
 
 #include <gtest/gtest.h>
 
-#include "node/words.h"
 #include "raft/effort_test_support.h"
 
 namespace raft::node::simulator {
@@ -35,9 +35,9 @@ Outcome expectSuccess(Runner run, std::uint64_t seed, bool tellsStory) {
   std::string rows;
   for (const std::string& row : Rows::forced) rows += (rows.empty() ? "" : ",") + row;
   if (!rows.empty()) rows = "RAFTLAB_ROWS='" + rows + "' ";
-  howToRepeat = words("Repeat it with: ", rows, "RAFTLAB_SEED=", seed, " ", program_invocation_name,
-                      " --gtest_filter=Seeded.",
-                      testing::UnitTest::GetInstance()->current_test_info()->name(), "\n");
+  howToRepeat = std::format("Repeat it with: {}RAFTLAB_SEED={} {} --gtest_filter=Seeded.{}\n", rows,
+                            seed, program_invocation_name,
+                            testing::UnitTest::GetInstance()->current_test_info()->name());
   onFatalSignals([](int signal) {
     std::cerr << howToRepeat;
     onFatalSignals(SIG_DFL);
@@ -68,10 +68,11 @@ RowPairs pairsOf(Profile profile) {
 
 void printMeetings(Profile profile, const RowPairs& unmet) {
   const std::size_t all = pairsOf(profile).size();
-  std::cout << words(all - unmet.size(), " of ", all, " pairs of a setting and a fault have met\n");
+  std::cout << std::format("{} of {} pairs of a setting and a fault have met\n", all - unmet.size(),
+                           all);
   if (unmet.size() > all / 20) return;
   for (const auto& [setting, fault] : unmet)
-    std::cout << words("not met: ", setting, ",", fault, "\n");
+    std::cout << std::format("not met: {},{}\n", setting, fault);
 }
 
 Counters runSeeds(Runner run, Profile profile, Seeds seeds, int maxFailures) {
@@ -93,9 +94,9 @@ Counters runSeeds(Runner run, Profile profile, Seeds seeds, int maxFailures) {
   }
   for (const auto& [name, count] : all) std::cout << count << " " << name << "\n";
   if (first != last) printMeetings(profile, unmet);
-  std::cout << words(seed - first + 1, " runs, ", failures, " failed, fingerprint ", fingerprint,
-                     "\n");
-  if (seed != last) std::cout << words("Seeds ", seed + 1, "..", last, " have not run.\n");
+  std::cout << std::format("{} runs, {} failed, fingerprint {}\n", seed - first + 1, failures,
+                           fingerprint);
+  if (seed != last) std::cout << std::format("Seeds {}..{} have not run.\n", seed + 1, last);
   return all;
 }
 

@@ -1,6 +1,7 @@
 // Seeded runs in an environment that stays slow, with default timers. Besides safety, they judge
 // progress: no election without a fault, a leader soon after one, and a member that catches up.
 #include <algorithm>
+#include <format>
 #include <vector>
 
 #include "node/directory/file_kinds.h"
@@ -122,7 +123,7 @@ class SlowRun {
     for (SimulatedMember& member : cluster_.members) {
       if (!isGoing()) return;
       crash(member, Crash::Kill);
-      member.ip = words("10.0.1.", ++newIps_);
+      member.ip = std::format("10.0.1.{}", ++newIps_);
       cluster_.network.staleNames.insert(member.settings.address);
       start(member);
       awaitService("a new IP address");
@@ -158,7 +159,7 @@ class SlowRun {
     timeline_.after(timeline_.upTo(100ms), [this] {
       SimulatedMember& member = timeline_.oneOf(cluster_.members);
       const ClientRequest write{.key = timeline_.random.below(Contents::keys),
-                                .value = words(++values_, std::string(50, '.'))};
+                                .value = std::format("{}{}", ++values_, std::string(50, '.'))};
       if (member.isUp() && calmTerm_) member.call(write, 5s);
       keepCalling();
     });
@@ -193,15 +194,16 @@ class SlowRun {
       transferredTerm_ = std::max(transferredTerm_, server.currentTerm);
     if (server.isLeader()) wonTerm_ = std::max(wonTerm_, server.currentTerm);
     if (!calmTerm_ || server.currentTerm <= std::max(*calmTerm_, transferredTerm_)) return;
-    timeline_.fail(words("member ", server.id, " begins term ", server.currentTerm,
-                         ", although the leader is healthy"));
+    timeline_.fail(std::format("member {} begins term {}, although the leader is healthy",
+                               server.id, server.currentTerm));
   }
 
   // Asking for a status takes long, so it does not ask after each event.
   void await(const std::function<bool()>& holds, Duration limit, const std::string& otherwise) {
     const Time end = timeline_.now() + limit;
     while (isGoing() && !holds()) {
-      if (timeline_.now() > end) timeline_.fail(words("after ", limit / 1ms, " ms, ", otherwise));
+      if (timeline_.now() > end)
+        timeline_.fail(std::format("after {} ms, {}", limit / 1ms, otherwise));
       timeline_.run(50ms);
     }
   }

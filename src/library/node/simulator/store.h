@@ -3,13 +3,13 @@
 #include <array>
 #include <charconv>
 #include <cstdint>
+#include <format>
 #include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "machine/state_machine.h"
-#include "node/words.h"
 #include "raft/assert.h"
 #include "raft/random.h"
 
@@ -83,10 +83,11 @@ struct Contents {
 
   std::string text(MachineVersion version) const {
     RAFT_ASSERT(!isInTransaction, "a store is committed before it is frozen or saved");
-    std::string all = words(version, " ", commands, " ", flaw, isRotten ? rottenMark : "");
+    std::string all =
+        std::format("{} {} {}{}", version, commands, flaw, isRotten ? rottenMark : "");
     for (const std::string& value : values) all += " " + value;
-    return words(std::string(paddingBytes, ' '), all, " ", timeSets, " ", firstState,
-                 stamp == 0 ? "" : words(" ", stamp), " ", mark);
+    return std::format("{}{} {} {}{} {}", std::string(paddingBytes, ' '), all, timeSets, firstState,
+                       stamp == 0 ? "" : std::format(" {}", stamp), mark);
   }
   void save(SnapshotSink& sink) const {
     if (onSave != nullptr) (*onSave)();

@@ -1,6 +1,7 @@
 // Runs in which the syncs of stores fail, and an operator puts other stores in their place.
 //
 // The judge's rule: no member destroys the last copy of any data.
+#include <format>
 #include <tuple>
 
 #include "node/simulator/nemesis.h"
@@ -56,7 +57,7 @@ class StoreRun {
   void write() {
     SimulatedMember& member = timeline_.oneOf(cluster_.members);
     for (std::uint64_t left = timeline_.random.below(4); left > 0 && member.isAwake(); --left)
-      await(member, member.call({.value = words("v", ++values_)}, 2s));
+      await(member, member.call({.value = std::format("v{}", ++values_)}, 2s));
   }
   template <class T>
   void await(const SimulatedMember& member, const FutureResult<T>& answer) {

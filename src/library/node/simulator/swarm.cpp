@@ -1,6 +1,7 @@
 #include "node/simulator/swarm.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <utility>
 
@@ -45,12 +46,12 @@ Swarm::Swarm(Cluster& its, std::uint64_t seed, Profile profile) : cluster(its), 
   for (const Row& row : Rows::all()) {
     if (!isDrawn(row.name, seed, profile)) continue;
     drawn_.push_back(&row);
-    names += words(names.empty() ? "" : ", ", row.name);
+    names += std::format("{}{}", names.empty() ? "" : ", ", row.name);
   }
   for (const Row& row : Rows::settings()) {
     if (has(row.name)) cluster.timeline.counters[row.name] = 1;
   }
-  cluster.timeline.note(words("seed ", seed));
+  cluster.timeline.note(std::format("seed {}", seed));
   cluster.timeline.note("its rows: " + names);
   cluster.onNewMember = [this](SimulatedMember& member) { equip(member); };
   for (SimulatedMember& member : cluster.members) equip(member);

@@ -1,6 +1,7 @@
 // What the swarm reaches.
 #include "node/simulator/swarm.h"
 
+#include <format>
 #include <numeric>
 #include <set>
 #include <string>
@@ -13,7 +14,7 @@
 namespace raft::node::simulator::swarm_test {
 namespace {
 
-std::string packetName(std::size_t index) { return words("packet ", index); }
+std::string packetName(std::size_t index) { return std::format("packet {}", index); }
 
 // Crosses off each kind of packet, alarm and file that it sees.
 struct Checklist final : Judge {

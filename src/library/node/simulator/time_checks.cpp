@@ -1,6 +1,7 @@
 #include "node/simulator/time_checks.h"
 
 #include <algorithm>
+#include <format>
 
 #include "machine/replicated.h"
 #include "node/limits.h"
@@ -34,8 +35,9 @@ void TimeChecks::proposed(const Propose& propose, const Server& leader) {
     if (!everAhead_.empty()) ++timeline_.counters["stamps despite a wrong clock"];
     const Duration lead = lastStamp_ - std::max(trueTime(), latestReading_);
     if (lead <= (everAhead_.empty() ? 0s : maxClockSkew)) continue;
-    timeline_.fail(words("member ", leader.id, " stamps a time that is ", spanText(lead),
-                         " ahead, although no majority's clocks have been"));
+    timeline_.fail(std::format(
+        "member {} stamps a time that is {} ahead, although no majority's clocks have been",
+        leader.id, spanText(lead)));
   }
 }
 
@@ -43,7 +45,7 @@ void TimeChecks::applied(const Context& context) {
   if (context.time < last_.time) {
     const auto set = setTimeEntries_.upper_bound(last_.index);
     if (set == setTimeEntries_.end() || *set >= context.index) {
-      timeline_.fail(words("the time falls at entry ", context.index));
+      timeline_.fail(std::format("the time falls at entry {}", context.index));
     }
     ++timeline_.counters["times set back"];
   }

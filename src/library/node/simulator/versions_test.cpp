@@ -1,10 +1,7 @@
 // Upgrades on the simulator: when the version rises, and who is shut out afterwards.
 #include <algorithm>
 
-#include "node/members/stored.h"
 #include "node/simulator/fixture.h"
-#include "node/wire/frame.h"
-#include "raft/wire.h"
 
 namespace raft::node::simulator::versions_test {
 namespace {
@@ -30,22 +27,6 @@ class Versions : public Simulated {
   }
   static char formatOfMemberFile(const SimulatedMember& member) {
     return member.folder.files().at("member").at(8);
-  }
-  // The member's packets become those of a release with protocol 2.
-  static void speakProtocol2(SimulatedMember& member) {
-    member.onSend = [](std::string& bytes) {
-      std::string out;
-      for (std::string_view rest = bytes; !rest.empty();) {
-        const std::string_view body = takeFrame(rest, UINT32_MAX).value().value_or("");
-        Packet packet = wire::valueOf<Packet>(body).value_or(Ping());
-        if (packet.index() >= placeOf<VersionReport, Packet>) continue;
-        if (auto* hello = std::get_if<Hello>(&packet)) hello->version = 2;
-        const std::uint64_t begin = beginFrame(out);
-        out += wire::bytesOf(packet);
-        endFrame(out, begin);
-      }
-      bytes = out;
-    };
   }
 };
 
@@ -146,14 +127,6 @@ TEST_F(LateReturn, ItStopsAtTheEntry) { expectStop("From entry"); }
 TEST_F(LateReturn, ItStopsAtTheSnapshot) {
   ASSERT_TRUE(cluster.await(leader().snapshot(5s)));
   expectStop("the snapshot");
-}
-
-TEST_F(LateReturn, AReleaseThatWouldSkipTheEntryNeverGetsIt) {
-  speakProtocol2(*late);
-  ASSERT_TRUE(late->start());
-  EXPECT_FALSE(read(*late));
-  EXPECT_TRUE(leader().hasReported("supports only version 1"));
-  EXPECT_FALSE(readRosterFile(late->folder).value().value_or(RosterFile()).roster.hasRaise);
 }
 
 TEST_F(Versions, AnOlderNewcomerIsNotAdmittedAndSaysWhy) {

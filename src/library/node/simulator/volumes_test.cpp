@@ -1,5 +1,6 @@
 // Cloned, stale and empty volumes.
 #include <array>
+#include <format>
 
 #include "node/simulator/faults.h"
 #include "node/simulator/members_fixture.h"
@@ -217,7 +218,7 @@ TEST_F(Volumes, AReplacementAnswersOnAConnectionThatWorks) {
 
 TEST_F(Volumes, EachMemberReportsAndCountsAReplacement) {
   SimulatedMember& old = follower();
-  const std::string report = words("Member 4 replaces member ", old.status().id);
+  const std::string report = std::format("Member 4 replaces member {}", old.status().id);
   ASSERT_TRUE(votes(wiped(old)));
   for (SimulatedMember& member : cluster.members) {
     if (&member == &old) continue;

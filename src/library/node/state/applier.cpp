@@ -1,6 +1,7 @@
 #include "node/state/applier.h"
 
 #include <algorithm>
+#include <format>
 #include <memory>
 #include <tuple>
 #include <utility>
@@ -209,9 +210,10 @@ void Applier::rewriteStore() {
   if (!isSnapshotRequested() && host_.now() < saveNotBefore_) return;
   if (!isNewestWhole_ || isNewestLost()) return save();
   // That snapshot and the log are a safe copy, which no save of this store may replace.
-  onSaveFailed(words("A sync of the store has failed, and its rewrite needs ",
-                     copiesInARewrite * snapshotBytes_,
-                     " free bytes. Free that space and restart this member, or replace it."));
+  onSaveFailed(
+      std::format("A sync of the store has failed, and its rewrite needs {} free bytes. Free that "
+                  "space and restart this member, or replace it.",
+                  copiesInARewrite * snapshotBytes_));
 }
 
 // Until this sync, each start rewrites the store again, and a recovery may need room for a copy. It

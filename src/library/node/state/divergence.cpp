@@ -60,24 +60,20 @@ void DivergenceDetector::onComparisonApplied(Index index) {
   for (const ServerId peer : links_.connected()) send(peer, index, own);
 }
 
-// An earlier release would count an unconfirmed digest as a vote, so it gets none.
 void DivergenceDetector::send(ServerId peer, Index index, const Testimony& own) {
   if (mayBeAhead_) return;
   const Digest digest{index, own.value};
   if (own.isUnconfirmed) {
-    if (!links_.speaking(provenanceProtocol).contains(peer)) return;
     links_.send(links_.to(peer), UnconfirmedDigest{digest});
   } else if (hasDigest_) {
     links_.send(links_.to(peer), digest);
-  } else if (links_.speaking(versionedProtocol).contains(peer)) {
+  } else {
     links_.send(links_.to(peer), ReplyHash{digest});
   }
 }
 
-// Before versionedProtocol, a member without digest() sends 0.
 void DivergenceDetector::receive(ServerId peer, const Digest& digest) {
-  const bool isReal = digest.value != 0 || links_.speaking(versionedProtocol).contains(peer);
-  if (hasDigest_ && isReal) record(peer, digest);
+  if (hasDigest_) record(peer, digest);
 }
 
 void DivergenceDetector::receive(ServerId peer, const ReplyHash& hash) {

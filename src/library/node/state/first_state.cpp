@@ -5,7 +5,6 @@
 #include "node/state/snapshot_stream.h"
 #include "node/state/store_copy.h"
 #include "node/state/store_files.h"
-#include "node/words.h"
 #include "raft/random.h"
 
 namespace raft::node {

@@ -1,7 +1,7 @@
 // Remembers that this member's state is a copy of another's, until a comparison confirms it.
 //
 // A copy repeats the faults of its source, so it is no second witness in a dispute. The mark is a
-// file of its own, which earlier releases ignore. A mark that stays too long only costs a vote.
+// file of its own. A mark that stays too long only costs a vote.
 #pragma once
 #include <optional>
 

@@ -1,5 +1,6 @@
 #include "node/state/resume.h"
 
+#include <format>
 #include <utility>
 
 #include "node/state/first_state.h"
@@ -75,7 +76,7 @@ wal::Result<StoreVerdict::Action> decide(wal::Folder& folder, StoreFacts facts,
   if (verdict.action != StoreVerdict::Action::Refuse) return verdict.action;
   return std::unexpected(
       wal::Error(wal::Error::Code::Refused,
-                 words(folder.pathOf(""), ": the state machine's store ", verdict.why)));
+                 std::format("{}: the state machine's store {}", folder.pathOf(""), verdict.why)));
 }
 
 }  // namespace
@@ -134,7 +135,7 @@ wal::Result<std::uint64_t> replay(wal::Folder& folder, const Log& log,
     if (applied.effect != machine::ReplicatedState::Effect::Unreadable) continue;
     const std::string why = cannotApply(index, applied.needs, state.machine().knownVersion());
     return std::unexpected(
-        wal::Error(wal::Error::Code::TooNew, words(folder.pathOf(""), ": ", why)));
+        wal::Error(wal::Error::Code::TooNew, std::format("{}: {}", folder.pathOf(""), why)));
   }
   return bytes;
 }

@@ -1,6 +1,7 @@
 #include "node/state/snapshot_stream.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "node/state/ambiguous_load.h"
@@ -138,14 +139,15 @@ wal::Result<std::uint64_t> readSnapshot(wal::Folder& folder, Index index,
   if (!isLoaded) return std::unexpected(isLoaded.error());
   if (*isLoaded) return (*reader)->size();
   if (const MachineVersion known = state.machine().knownVersion(); state.version() > known) {
-    const std::string what = words(folder.pathOf(""), ": the snapshot up to entry ", index);
+    const std::string what =
+        std::format("{}: the snapshot up to entry {}", folder.pathOf(""), index);
     return std::unexpected(
         wal::Error(wal::Error::Code::TooNew, needsVersion(what, state.version(), known)));
   }
-  return std::unexpected(
-      wal::Error(wal::Error::Code::Refused,
-                 words(folder.pathOf(""), ": the state machine refuses the snapshot up to entry ",
-                       index, ". Is this the program that wrote it?")));
+  return std::unexpected(wal::Error(wal::Error::Code::Refused,
+                                    std::format("{}: the state machine refuses the snapshot up to "
+                                                "entry {}. Is this the program that wrote it?",
+                                                folder.pathOf(""), index)));
 }
 
 // All blocks are checked first: a user's load() need not expect a stream that ends early.

@@ -1,11 +1,11 @@
 #include "node/state/snapshot_transfer.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "machine/replicated.h"
 #include "node/limits.h"
-#include "node/words.h"
 #include "raft/assert.h"
 
 namespace raft::node {
@@ -15,7 +15,6 @@ namespace {
 // As the number of a refused block: the leader is saving a snapshot that it can send.
 constexpr std::uint64_t notSavedYet = UINT64_MAX;
 // As the number of a block: the leader has dropped a request, since too many wait for its disk.
-// Earlier releases ignore it, as any block beyond the last.
 constexpr std::uint64_t requestDropped = UINT64_MAX - 1;
 
 struct ReadBlock {
@@ -145,13 +144,13 @@ void SnapshotTransfers::tick(Index available) {
     awaitsSave_ = false;
   }
   if (fetch_ && fetch_->term < server_.currentTerm) endFetch();
-  alarms_.set(
-      Error::Code::FetchFails,
-      interruptions_ < maxFetchInterruptions
-          ? ""
-          : words("The transfer of the leader's snapshot has been interrupted ", interruptions_,
-                  " times. Check the network between the members, the leader's disk, and "
-                  "whether the leader changes often."));
+  alarms_.set(Error::Code::FetchFails,
+              interruptions_ < maxFetchInterruptions
+                  ? ""
+                  : std::format("The transfer of the leader's snapshot has been interrupted {} "
+                                "times. Check the network between the members, the leader's disk, "
+                                "and whether the leader changes often.",
+                                interruptions_));
   if (!fetch_ || fetch_->written < fetch_->received) return;  // a slow local disk is no stall
   const int timeouts = timeoutsUntilRefetch << std::min(interruptions_, maxFetchDoublings);
   const Duration patience = (fetch_->hasDroppedRequest ? 1 : timeouts) * settings_.electionTimeout;

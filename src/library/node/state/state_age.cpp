@@ -14,7 +14,7 @@ void StateAge::tick(Index applied) {
   askAt_ = host_.now() + settings_.electionTimeout / reportsPerTimeout;
   LogEndRequest request{static_cast<std::uint64_t>(host_.bootTime().count())};
   if (const std::optional<Duration> age = of(server_.id)) request.age = age->count();
-  links_.broadcast(request, ageProtocol);
+  links_.broadcast(request);
   receive(0, server_.id, LogEnd{request.sentAt, server_.log.lastIndex()});
 }
 

@@ -1,6 +1,7 @@
 #include "node/state/store_copy.h"
 
 #include <algorithm>
+#include <format>
 
 #include "node/settings.h"
 #include "node/words.h"
@@ -57,9 +58,9 @@ wal::Result<> keepStoreCopy(wal::Folder& folder, const machine::Machine& machine
   const std::vector<std::string> copies = directory->namesOf(FileKind::StoreCopy);
   if (std::ranges::count(copies, name) != 0) return folder.sync();
   if (copies.size() >= most) {
-    return std::unexpected(words("The directory has ", copies.size(), " files ",
-                                 fileName(FileKind::StoreCopy),
-                                 "* already, which must be moved away first."));
+    return std::unexpected(
+        std::format("The directory has {} files {}* already, which must be moved away first.",
+                    copies.size(), fileName(FileKind::StoreCopy)));
   }
   const auto file = wal::NewFile::create(folder, "store-copy");
   if (!file) return std::unexpected(file.error());
@@ -86,9 +87,9 @@ wal::Result<> copyOrWarn(wal::Folder& folder, const machine::Machine& machine, b
   // A caller can tell by the code that the disk has failed, which may pass.
   return std::unexpected(wal::Error(
       isOfDisk ? error.code : wal::Error::Code::Refused,
-      words(folder.pathOf(""), ": the state machine's store may have data that the cluster lacks, ",
-            "and no copy can be kept. ", error.message,
-            " Correct that, or move the store away. Its data is untouched.")));
+      std::format("{}: the state machine's store may have data that the cluster lacks, and no copy "
+                  "can be kept. {} Correct that, or move the store away. Its data is untouched.",
+                  folder.pathOf(""), error.message)));
 }
 
 }  // namespace

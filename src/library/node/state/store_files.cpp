@@ -1,9 +1,9 @@
 #include "node/state/store_files.h"
 
+#include <format>
 #include <tuple>
 
 #include "node/state/snapshot_stream.h"
-#include "node/words.h"
 #include "wal/format.h"
 
 namespace raft::node {
@@ -12,7 +12,7 @@ namespace {
 
 // It exists only while a sync runs, so a report of a hang that comes late finds nothing to rename.
 std::string preparedRecord() {
-  return words(fileName(FileKind::StoreFailed), wal::unfinishedSuffix);
+  return std::format("{}{}", fileName(FileKind::StoreFailed), wal::unfinishedSuffix);
 }
 
 bool becomesRecord(wal::Folder& folder, const std::string& name) {

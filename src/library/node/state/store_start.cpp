@@ -1,7 +1,7 @@
 // Each function is a table: the first line that applies decides.
 #include "node/state/store_start.h"
 
-#include "node/words.h"
+#include <format>
 
 namespace raft::node {
 
@@ -12,22 +12,25 @@ using enum StoreVerdict::Action;
 using StoreMark = StoreFacts::Mark;
 
 StoreVerdict staleDirectory(const StoreFacts& it) {
-  return {Refuse, words("has entry ", it.markIndex,
-                        ", which the log lacks. So this data directory is a stale copy. Put the "
-                        "right one back, or replace the member.")};
+  return {Refuse, std::format("has entry {}, which the log lacks. So this data directory is a "
+                              "stale copy. Put the right one back, or replace the member.",
+                              it.markIndex)};
 }
 
 StoreVerdict lostSync(const StoreFacts& it) {
-  return {Refuse, words("lacks the entries up to ", it.snapshotIndex,
-                        ", which it had synced, and the data directory has no copy. Put the right "
-                        "store back, or replace the member.")};
+  return {Refuse,
+          std::format("lacks the entries up to {}, which it had synced, and the data directory has "
+                      "no copy. Put the right store back, or replace the member.",
+                      it.snapshotIndex)};
 }
 
 StoreVerdict cannotFound(const OptionNames& names) {
-  return {Refuse, words("has data of its own. To make that the first state of a new cluster, start "
-                        "this member once with a new data directory and only its own address in ",
-                        names.cluster, ", and from then on with ", names.bootstrap,
-                        ". To join a cluster, move the store away. Its data is untouched.")};
+  return {
+      Refuse,
+      std::format("has data of its own. To make that the first state of a new cluster, start this "
+                  "member once with a new data directory and only its own address in {}, and from "
+                  "then on with {}. To join a cluster, move the store away. Its data is untouched.",
+                  names.cluster, names.bootstrap)};
 }
 
 constexpr const char* otherData =

@@ -1,12 +1,12 @@
 #include "node/storage/disk_space.h"
 
 #include <algorithm>
+#include <format>
 #include <memory>
 #include <string>
 #include <utility>
 
 #include "node/limits.h"
-#include "node/words.h"
 #include "raft/quorum.h"
 #include "wal/format.h"
 
@@ -15,7 +15,8 @@ namespace raft::node {
 namespace {
 
 std::string roughBytes(std::uint64_t bytes) {
-  return bytes >> 20 >= 10 ? words(bytes >> 20, " MiB") : words(bytes >> 10, " KiB");
+  return bytes >> 20 >= 10 ? std::format("{} MiB", bytes >> 20)
+                           : std::format("{} KiB", bytes >> 10);
 }
 
 std::uint64_t minusOrZero(std::uint64_t bytes, std::uint64_t taken) {
@@ -203,12 +204,8 @@ void DiskSpace::judgeOwnDisk() {
   if (hasSpareRoom()) hadRoomAt_ = host_.now();
   setAlarms(room, measuredNeed() + command, usage);
   if (isFull_ || wasFull) {
-    for (const ServerId peer : links_.speaking(roomProtocol)) {
-      links_.send(links_.to(peer), RoomReport{ownRoom()});
-    }
-    for (const ServerId peer : links_.speaking(diskProtocol)) {
-      links_.send(links_.to(peer), DiskReport{isFull_});
-    }
+    links_.broadcast(RoomReport{ownRoom()});
+    links_.broadcast(DiskReport{isFull_});
   }
   judgeCluster();
 }
@@ -221,15 +218,18 @@ void DiskSpace::setAlarms(std::uint64_t room, std::uint64_t measured, const Disk
   hasFewInodes_ = freeInodes < (hasFewInodes_ ? 2 * fewInodes : fewInodes);
   std::string trouble;
   if (freeInodes == 0 || (hasFewInodes_ && !isFull_)) {
-    trouble = words("is running out of inodes: it has ", freeInodes,
-                    " for new files. Delete files of other programs there.");
+    trouble = std::format(
+        "is running out of inodes: it has {} for new files. Delete files of other programs there.",
+        freeInodes);
   } else if (isFull_) {
     trouble = "is full; the member is using its reserved space. Free disk space, or delete data.";
   } else if (isNearlyFull_) {
-    trouble = words("is nearly full: it has ", roughBytes(room), " for this member, which needs ",
-                    roughBytes(measured), ". Free disk space, or delete data.");
+    trouble = std::format(
+        "is nearly full: it has {} for this member, which needs {}. Free disk space, or delete "
+        "data.",
+        roughBytes(room), roughBytes(measured));
   }
-  if (!trouble.empty()) trouble = words("The disk of ", folder_.pathOf(""), " ", trouble);
+  if (!trouble.empty()) trouble = std::format("The disk of {} {}", folder_.pathOf(""), trouble);
   alarms_.set(Error::Code::DiskFull, isFull_ ? trouble : "");
   alarms_.set(Error::Code::DiskNearlyFull, isFull_ ? "" : trouble);
 }

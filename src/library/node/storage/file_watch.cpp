@@ -1,6 +1,7 @@
 #include "node/storage/file_watch.h"
 
 #include <algorithm>
+#include <format>
 #include <memory>
 #include <span>
 #include <string>
@@ -67,7 +68,7 @@ wal::Result<> checkLog(wal::Folder& folder, std::uint64_t identity,
   if (folder.hasMoved()) {
     return std::unexpected(wal::Error(
         wal::Error::Code::Damaged,
-        words("The data directory ", folder.pathOf(""), " was moved, replaced or deleted.")));
+        std::format("The data directory {} was moved, replaced or deleted.", folder.pathOf(""))));
   }
   return wal::checkSegments(folder, identity, records);
 }
@@ -122,8 +123,9 @@ wal::Result<> scrubSnapshot(wal::Folder& folder, Index index, std::uint64_t look
 void FileWatch::setAlarm(std::string sentence) {
   found_ = sentence;
   if (const auto& lost = log_.unreadable(); lost && sentence.empty()) {
-    sentence = words(lost->error.message, " This member cannot read entry ", lost->index,
-                     ". A snapshot will replace it. Check the disk.");
+    sentence = std::format(
+        "{} This member cannot read entry {}. A snapshot will replace it. Check the disk.",
+        lost->error.message, lost->index);
   }
   if (const auto& flaw = log_.flaw(); flaw && sentence.empty())
     sentence = flaw->message + isWrittenAgain;
@@ -199,12 +201,14 @@ void FileWatch::judgeLog(const wal::Result<>& checked, std::optional<std::uint64
   isLogLost_ = !mayRepair;
   if (mayRepair) {
     log_.rewrite();
-    return setAlarm(words(error.message, " This member would lose its data at a restart, until ",
-                          "it has written its files again. If its directory is gone, create ",
-                          "an empty one there, with the same owner."));
+    return setAlarm(std::format(
+        "{} This member would lose its data at a restart, until it has written its files again. If "
+        "its directory is gone, create an empty one there, with the same owner.",
+        error.message));
   }
-  setAlarm(words(error.message, " This member would lose its data at a restart. Take a backup ",
-                 "now, while it runs. ", howToReplace(settings_.names)));
+  setAlarm(std::format(
+      "{} This member would lose its data at a restart. Take a backup now, while it runs. {}",
+      error.message, howToReplace(settings_.names)));
 }
 
 bool FileWatch::reportIfDamaged(const wal::Result<>& scrubbed) {

@@ -1,6 +1,7 @@
 // Replaces an evicted entry that cannot be read back by a snapshot: the member's own if it has
 // applied that entry, or else the leader's.
 #include "node/storage/storage.h"
+#include "node/words.h"
 #include "raft/quorum.h"
 
 namespace raft::node {
@@ -41,7 +42,6 @@ void Storage::watchUnreadable() {
 bool Storage::askForSnapshot(Index entry) {
   const ServerId leader = server_.leader().value_or(0);
   if (const LinkId link = links_.to(leader); link != 0) {
-    if (!links_.speaks(leader, repairProtocol)) return false;
     links_.send(link, SnapshotRequest{server_.currentTerm, entry});
   } else if (!log_.problem().empty()) {
     // A member that cannot write cannot vote, so the others must elect a leader without it.

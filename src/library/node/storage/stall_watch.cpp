@@ -1,6 +1,7 @@
 #include "node/storage/stall_watch.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "node/limits.h"
@@ -23,8 +24,9 @@ void StallWatch::tick(std::uint64_t dataBytes) {
       maxSnapshotTime + std::chrono::seconds(dataBytes / minSnapshotBytesPerSecond);
 
   const auto sentence = [&](const char* what, Duration waited) {
-    return words(what, folder_.pathOf(""), " has not ended for ", spanText(waited),
-                 ". Check that disk, and replace the member if this lasts.");
+    return std::format(
+        "{}{} has not ended for {}. Check that disk, and replace the member if this lasts.", what,
+        folder_.pathOf(""), spanText(waited));
   };
   alarms_.set(Error::Code::DiskStalled,
               isLogStalled()                     ? sentence("A write of the log in ", logWaited_)
@@ -37,11 +39,10 @@ void StallWatch::judgeSyncs() {
   const Duration sync = log_.syncTime();
   isSlow_ = sync >= (isSlow_ ? recoveredSyncTime : slowSyncTime);
   if (!isSlow_) return alarms_.set(Error::Code::DiskSlow, "");
-  alarms_.set(
-      Error::Code::DiskSlow,
-      words("A write of the log in ", folder_.pathOf(""), " takes ",
-            sync / std::chrono::milliseconds(1),
-            " ms, so commands and elections are slow. Use a faster disk, or a dedicated one."));
+  alarms_.set(Error::Code::DiskSlow,
+              std::format("A write of the log in {} takes {} ms, so commands and elections are "
+                          "slow. Use a faster disk, or a dedicated one.",
+                          folder_.pathOf(""), sync / std::chrono::milliseconds(1)));
 }
 
 // Returns for how long the probe has been in the queue.

@@ -1,5 +1,7 @@
 #include "node/storage/storage.h"
 
+#include "node/words.h"
+
 namespace raft::node {
 
 Storage::Storage(const NodeParts& parts, wal::ReservedFolder& logFolder,

@@ -1,6 +1,6 @@
 // The messages between members. Each frame holds one Packet.
 //
-// Different releases must interoperate. So no field ever changes. A new packet type goes last,
+// A release and its predecessor interoperate. So no field changes. A new packet type goes last,
 // raises protocolVersion, and is sent only to peers whose Hello has that version.
 #pragma once
 #include <algorithm>
@@ -22,34 +22,7 @@ using machine::MemberRecord;
 using raft::operator==;
 
 constexpr std::uint32_t protocolVersion = 9;
-constexpr std::uint32_t oldestProtocolVersion = 1;
-constexpr std::uint32_t reportingProtocol = 2;  // adds StatusReport
-// From this one on, a member knows the versions of state machines, and stops at an unknown entry.
-constexpr std::uint32_t versionedProtocol = 3;
-constexpr std::uint32_t clockProtocol = 4;        // adds ClockReport and SetTime
-constexpr std::uint32_t diskProtocol = 4;         // adds DiskReport
-constexpr std::uint32_t passwordProtocol = 4;     // adds PasswordChallenge
-constexpr std::uint32_t promotionProtocol = 4;    // adds PromoteRequest
-constexpr std::uint32_t detailsProtocol = 5;      // adds MemberDetails
-constexpr std::uint32_t noticeProtocol = 6;       // adds CommitNotice
-constexpr std::uint32_t roomProtocol = 6;         // adds RoomReport
-constexpr std::uint32_t identityProtocol = 6;     // adds ProcessReport and Watermarks
-constexpr std::uint32_t provenanceProtocol = 6;   // adds UnconfirmedDigest
-constexpr std::uint32_t historyProtocol = 7;      // adds FirstLogEnd and AheadNotice
-constexpr std::uint32_t problemProtocol = 7;      // adds ProblemReport
-constexpr std::uint32_t syncProtocol = 7;         // adds SyncReport
-constexpr std::uint32_t tlsPasswordProtocol = 7;  // asks for the password under TLS, too
-constexpr std::uint32_t commitsProtocol = 8;      // adds CommitReport
-constexpr std::uint32_t firstStoreProtocol = 8;   // adds FirstStore
-constexpr std::uint32_t healthProtocol = 8;       // adds HealthReport
-constexpr std::uint32_t retirementProtocol = 8;   // adds Predecessors and RetireNotice
-constexpr std::uint32_t leaseProtocol = 8;        // adds LeaseRequest and LeaseGrant
-constexpr std::uint32_t repairProtocol = 8;       // adds SnapshotRequest
-constexpr std::uint32_t quorumProtocol = 9;       // adds QuorumNotice
-constexpr std::uint32_t handoverProtocol = 9;     // adds Candidacy and TransferNotice
-constexpr std::uint32_t standbyProtocol = 9;      // adds StandbyRequest and StandbyRefusal
-constexpr std::uint32_t ageProtocol = 9;          // adds LogEndRequest and LogEnd
-constexpr std::uint32_t comparingProtocol = 9;    // adds HistoryReport and EntryHash
+constexpr std::uint32_t oldestProtocolVersion = 9;  // that of release 0.17.0
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -61,6 +34,9 @@ struct Hello {
   MemberRecord from = {};     // with the id 0, it asks to be admitted
   std::vector<MemberRecord> members = {};
 };
+inline bool hasCommonProtocol(const Hello& hello) {
+  return hello.version >= oldestProtocolVersion && hello.oldestVersion <= protocolVersion;
+}
 struct Ping {};  // shows that an idle connection works
 struct Rpc {
   std::string_view envelope = {};  // a Raft message, encoded by raft/codec.h
@@ -103,7 +79,7 @@ struct Digest {
   std::uint64_t value = 0;
 };
 
-// From version 2 on. MemberReport is part of the protocol, so it gets no more fields.
+// MemberReport is part of the protocol, so it gets no more fields.
 struct Lag {
   ServerId member = 0;
   std::uint64_t entries = 0;
@@ -113,8 +89,7 @@ struct StatusReport {
   std::vector<Lag> lags = {};  // only a leader knows them
 };
 
-// From version 3 on.
-struct VersionReport {  // follows each Hello, once the other side's protocol is known
+struct VersionReport {  // follows each Hello, once the other side's has come
   MachineVersion known = 1;
   MachineVersion allowed = 1;  // by Settings::maxVersion
   MachineVersion inForce = 1;
@@ -123,7 +98,6 @@ struct ReplyHash {        // in place of a Digest, for a class without one
   Digest ofReplies = {};  // since the previous comparison
 };
 
-// From version 4 on.
 // It follows each VersionReport, and is repeated. All times are in microseconds.
 struct ClockReport {
   std::uint64_t time = 0;    // the sender's wall clock, since 1970
@@ -162,7 +136,6 @@ struct PasswordResult {
   std::string proof = {};
 };
 
-// From version 6 on.
 struct ProcessReport {              // precedes each VersionReport
   std::uint64_t token = 0;          // random, so it tells a copy of a member from that member
   std::uint64_t start = 0;          // Roster::starts
@@ -211,7 +184,6 @@ struct CommitNotice {  // from the leader of `term`; it gets no answer (commit_a
 };
 struct NoticeRequest {};  // is repeated while clients wait at the sender
 
-// From version 7 on.
 // The sender's last entry at its start (node/identity/history_check.h). It follows the first
 // Watermarks of a connection, and the receiver sends no Rpc before it has come.
 struct FirstLogEnd {
@@ -227,7 +199,6 @@ struct SyncReport {                // is sent on each new connection, and when i
   std::uint64_t microseconds = 0;  // how long the sender's log takes for a write
 };
 
-// From version 8 on.
 struct CommitReport {  // precedes an InstallSnapshot of that term (node/identity/known_commits.h)
   Term term = 0;
   std::vector<wal::EntryId> entries = {};
@@ -275,7 +246,6 @@ struct SnapshotRequest {  // to the leader of `term`: the sender cannot read tha
   Index index = 0;
 };
 
-// From version 9 on.
 // Precedes the Hello for a dialler of the same cluster (node/identity/bootstrapper.h), or of a
 // recovered one (node/members/succession.h).
 struct QuorumNotice {
@@ -294,7 +264,7 @@ struct TransferNotice {  // from the leader of `term`, before its TimeoutNow
   std::uint32_t overruledPriority = 0;  // the highest priority that an operator has decided against
 };
 struct StandbyRequest {};  // precedes the ProcessReport of an empty member that wants no vote
-struct StandbyRefusal {
+struct StandbyRefusal {    // only a member of 0.17.0 sends it, and it logs the reason itself
   std::string why = {};
 };
 // For these two, see node/state/state_age.h. Times are in microseconds.

@@ -4,8 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
-
-#include <fmt/format.h>
+#include <format>
 
 #include "serve/admin/target.h"
 #include "serve/flags/subcommand.h"
@@ -96,13 +95,13 @@ int addVerb(const AdminContext& admin) {
   const bool isStandby =
       std::ranges::any_of(membersWith(admin, "standby", true),
                           [&](const Json& it) { return it["id"] == jsonNumber(id->text); });
-  return admin.succeed(fmt::format("{} is member {}, {}.", command[2], id->text,
+  return admin.succeed(std::format("{} is member {}, {}.", command[2], id->text,
                                    isStandby ? "a standby" : "and votes"),
                        {{"added", jsonNumber(id->text)}});
 }
 
-// The result names the number, and earlier releases take nothing else. Returns the operand itself
-// unless it is the address of exactly one member.
+// The result names the number. Returns the operand itself unless it is the address of exactly one
+// member.
 std::string memberNumberOf(const AdminContext& admin, const std::string& operand) {
   if (!operand.contains(':')) return operand;
   const std::vector<Json> members = membersWith(admin, "address", operand);
@@ -113,14 +112,14 @@ int promoteVerb(const AdminContext& admin) {
   const std::string id = memberNumberOf(admin, admin.operands[0]);
   const Result<RespReply> promoted = admin.call({"RAFT", "PROMOTE", id});
   if (!promoted) return admin.fail(promoted.error());
-  return admin.succeed(fmt::format("Member {} votes.", id), {{"promoted", jsonNumber(id)}});
+  return admin.succeed(std::format("Member {} votes.", id), {{"promoted", jsonNumber(id)}});
 }
 
 int removeVerb(const AdminContext& admin) {
   const std::string id = memberNumberOf(admin, admin.operands[0]);
   const Result<RespReply> removed = admin.call({"RAFT", "REMOVE", id});
   if (!removed) return admin.fail(removed.error());
-  return admin.succeed(fmt::format("Member {} is removed.", id), {{"removed", jsonNumber(id)}});
+  return admin.succeed(std::format("Member {} is removed.", id), {{"removed", jsonNumber(id)}});
 }
 
 int transferVerb(const AdminContext& admin) {
@@ -128,14 +127,14 @@ int transferVerb(const AdminContext& admin) {
   command.insert(command.end(), admin.operands.begin(), admin.operands.end());
   const Result<RespReply> leader = admin.call(command);
   if (!leader) return admin.fail(leader.error());
-  return admin.succeed(fmt::format("Member {} leads.", leader->text),
+  return admin.succeed(std::format("Member {} leads.", leader->text),
                        {{"leader", jsonNumber(leader->text)}});
 }
 
 int snapshotVerb(const AdminContext& admin) {
   const Result<RespReply> index = admin.call({"RAFT", "SNAPSHOT"});
   if (!index) return admin.fail(index.error());
-  return admin.succeed(fmt::format("This member has a snapshot up to entry {}.", index->text),
+  return admin.succeed(std::format("This member has a snapshot up to entry {}.", index->text),
                        {{"snapshot", jsonNumber(index->text)}});
 }
 
@@ -176,7 +175,7 @@ Result<Verb> parseVerb(const std::vector<std::string>& words) {
   const std::size_t minWords = verb->operand.starts_with('[') ? 1 : maxWords;
   if (words.size() >= minWords && words.size() <= maxWords) return *verb;
   return notDone(
-      fmt::format("`{}` takes {}", verb->name, maxWords == 1 ? "nothing more" : verb->operand));
+      std::format("`{}` takes {}", verb->name, maxWords == 1 ? "nothing more" : verb->operand));
 }
 
 struct AdminFlags {

@@ -2,9 +2,9 @@
 // `admin backup -`: verifies each block, and passes it on to standard output.
 #include <algorithm>
 #include <cerrno>
+#include <format>
 #include <system_error>
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include "runtime/backup_path.h"
@@ -36,7 +36,7 @@ class ProgressBar {
     const std::uint64_t percent = done >= total ? 100 : std::min(done / (total / 100 + 1), 99UL);
     if (!isTerminal_ || shown_ == percent) return;
     shown_ = percent;
-    writeError(fmt::format("\r{:9} [{:{}}] {:3}% of {}", label_,
+    writeError(std::format("\r{:9} [{:{}}] {:3}% of {}", label_,
                            std::string(percent * cells / 100, '#'), cells, percent,
                            formatBytes(total)));
   }
@@ -49,7 +49,6 @@ class ProgressBar {
   std::optional<std::uint64_t> shown_;
 };
 
-// An earlier release answers both with an error, and counts each backup that it has sent.
 Result<RespReply> tellMember(const AdminContext& admin, const char* holdOrSaved) {
   return admin.server.call({"RAFT", "BACKUP", holdOrSaved}, adminTimeout);
 }
@@ -186,7 +185,7 @@ int reportBackup(const AdminContext& admin, const std::string& outcome,
     printError("The backup is whole, but the member's metric may not count it. " +
                told.error().message);
   return admin.succeed(
-      text::printable(fmt::format("{} ({}): {}.", outcome, formatBytes(header.fileBytes()),
+      text::printable(std::format("{} ({}): {}.", outcome, formatBytes(header.fileBytes()),
                                   backupSummary(header))),
       {{"file", admin.operands[0]},
        {"bytes", header.fileBytes()},

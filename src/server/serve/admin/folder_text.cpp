@@ -4,8 +4,7 @@
 #include <array>
 #include <cstdio>
 #include <ctime>
-
-#include <fmt/format.h>
+#include <format>
 
 #include "node/storage/restore_points.h"
 #include "runtime/posix_folder.h"
@@ -14,15 +13,15 @@
 
 namespace raft::serve {
 
-std::string clusterIdText(std::uint64_t cluster) { return fmt::format("{:016x}", cluster); }
+std::string clusterIdText(std::uint64_t cluster) { return std::format("{:016x}", cluster); }
 
 std::string rosterLines(const node::Roster& roster) {
   const node::MemberRecord& self = roster.self;
   std::string lines = self.id == ServerId{0}
-                          ? fmt::format("Member:      not admitted yet, at {}\n", self.address)
-                          : fmt::format("Member:      {} at {}\n", self.id.value, self.address);
+                          ? std::format("Member:      not admitted yet, at {}\n", self.address)
+                          : std::format("Member:      {} at {}\n", self.id.value, self.address);
   if (roster.cluster != 0) {
-    lines += fmt::format(
+    lines += std::format(
         "Cluster:     {}{}\n", clusterIdText(roster.cluster),
         node::isRecoveredCluster(roster.cluster) ? ", from a recovery or a backup" : "");
   }
@@ -30,17 +29,15 @@ std::string rosterLines(const node::Roster& roster) {
   for (const node::MemberRecord& member : roster.members) {
     if (member.id == self.id || member.state == node::MemberRecord::State::Removed) continue;
     others +=
-        fmt::format("{}{} at {}", others.empty() ? "" : ", ", member.id.value, member.address);
+        std::format("{}{} at {}", others.empty() ? "" : ", ", member.id.value, member.address);
   }
-  const bool isRising = roster.hasRaise && roster.version == MachineVersion{1};
-  return lines + fmt::format("Others:      {}\nVersion:     {}{}\n",
-                             others.empty() ? "none" : others, roster.version.value,
-                             isRising ? ", and the log has an entry that may raise it" : "");
+  return lines + std::format("Others:      {}\nVersion:     {}\n", others.empty() ? "none" : others,
+                             roster.version.value);
 }
 
 std::string warningOfWrongMember(const node::Roster& roster) {
   if (roster.divergedAt == Index{0}) return {};
-  return fmt::format(
+  return std::format(
       "This member has diverged: after entry {}, its data differed from that of a majority. "
       "Replace it (docs/server/operating.md). For a recovery, prefer another survivor or a backup.",
       roster.divergedAt.value);
@@ -50,8 +47,8 @@ std::string logLines(const node::LogSummary& log) {
   const std::string last =
       log.lastIndex == Index{0}
           ? "none"
-          : fmt::format("{}, of term {}", log.lastIndex.value, log.lastTerm.value);
-  return fmt::format("Term:        {}\nLast entry:  {}\n", log.term.value, last);
+          : std::format("{}, of term {}", log.lastIndex.value, log.lastTerm.value);
+  return std::format("Term:        {}\nLast entry:  {}\n", log.term.value, last);
 }
 
 std::string timeOfBackup(const wal::BackupHeader& header) {
@@ -66,7 +63,7 @@ std::string backupSummary(const wal::BackupHeader& header) {
   if (header.cluster == 0) {
     return text::counted(header.keys, "key") + ", imported at " + timeOfBackup(header);
   }
-  return fmt::format("{} of cluster {}, taken at {}", text::counted(header.keys, "key"),
+  return std::format("{} of cluster {}, taken at {}", text::counted(header.keys, "key"),
                      clusterIdText(header.cluster), timeOfBackup(header));
 }
 

@@ -2,10 +2,9 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <format>
 #include <tuple>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "node/directory/file_kinds.h"
 #include "node/offline/rescue.h"
@@ -89,8 +88,8 @@ void listDamage(InspectionReport& out, const std::vector<wal::Damage>& all) {
 std::string contentsOfSegment(const SurveyedFile& file) {
   std::string description = file.hasCheckpoint ? "a checkpoint, " : "";
   if (file.last == Index{0}) return description + "no entries";
-  if (file.first == file.last) return description + fmt::format("entry {}", file.last.value);
-  return description + fmt::format("entries {} to {}", file.first.value, file.last.value);
+  if (file.first == file.last) return description + std::format("entry {}", file.last.value);
+  return description + std::format("entries {} to {}", file.first.value, file.last.value);
 }
 
 std::string contentsOfFile(const SurveyedFile& file) {
@@ -102,16 +101,16 @@ std::string contentsOfFile(const SurveyedFile& file) {
   if (file.kind == Other) return "unknown file";
   std::string description = file.kind == Segment
                                 ? contentsOfSegment(file)
-                                : fmt::format("the state up to entry {}", file.last.value);
+                                : std::format("the state up to entry {}", file.last.value);
   if (!file.isNeeded && file.kind != Segment) return description + "; not read at startup";
   if (!file.isNeeded) return description + "; no longer needed";
   if (file.tornAt) {
     description +=
-        fmt::format("; a torn tail at offset {}, which is ignored at startup", *file.tornAt);
+        std::format("; a torn tail at offset {}, which is ignored at startup", *file.tornAt);
   }
   if (file.repairedAt) {
     description +=
-        fmt::format("; the next start repairs the last record, at offset {}", *file.repairedAt);
+        std::format("; the next start repairs the last record, at offset {}", *file.repairedAt);
   }
   return description;
 }
@@ -129,7 +128,7 @@ void listFiles(InspectionReport& out, const node::Inspection& found) {
   constexpr std::array kinds = {"member", "segment", "snapshot", "unfinished", "other", "reserve"};
   std::size_t width = 0;
   for (const SurveyedFile& file : files) width = std::max(width, file.name.size());
-  out.lines += fmt::format("\n{:{}}  {:>10}  contents\n", "file", width, "size");
+  out.lines += std::format("\n{:{}}  {:>10}  contents\n", "file", width, "size");
   for (const SurveyedFile& file : files) {
     const bool hasSize = file.kind != SurveyedFile::Kind::Other;
     const auto [first, last] = entriesOf(file, found);
@@ -144,7 +143,7 @@ void listFiles(InspectionReport& out, const node::Inspection& found) {
                                  {"repairedAt", numberOrNull(file.repairedAt)}});
     std::string name = file.name;
     std::ranges::replace(name, '\n', '?');
-    out.lines += fmt::format("{:{}}  {:>10}  {}\n", name, width,
+    out.lines += std::format("{:{}}  {:>10}  {}\n", name, width,
                              hasSize ? formatBytes(file.bytes) : "", contentsOfFile(file));
   }
 }
@@ -179,7 +178,7 @@ void describeMember(InspectionReport& out, const node::Inspection& found) {
 
 void concludeNewer(InspectionReport& out, std::string_view refusal) {
   out.conclude("newer", exitFailure,
-               fmt::format("Newer: a later release has written this, so {}. This is {}, which "
+               std::format("Newer: a later release has written this, so {}. This is {}, which "
                            "supports versions up to {}. Use the later release.",
                            refusal, programVersion(), redis::Store::machineVersion));
 }
@@ -234,7 +233,7 @@ InspectionReport inspectFolder(const std::string& path) {
     return unreadable(path + " is not a data directory: it has no member file, log or snapshot.");
   }
   InspectionReport out = {{{"path", path}, {"kind", "folder"}, {"inUse", isInUse}},
-                          fmt::format("Directory:   {}\n", path)};
+                          std::format("Directory:   {}\n", path)};
   describeMember(out, *found);
   listFiles(out, *found);
   listDamage(out, found->survey.damage);
@@ -277,7 +276,7 @@ InspectionReport inspectBackup(const std::string& path) {
   if (!*isBackup) return unreadable(path + " is neither a backup nor a data directory.");
   InspectionReport out = {
       {{"path", path}, {"kind", "backup"}, {"knownVersion", redis::Store::machineVersion}},
-      fmt::format("Backup:      {}\n", path)};
+      std::format("Backup:      {}\n", path)};
   const wal::Result<wal::BackupFile> backup = wal::openBackup(*place->folder, place->name);
   if (backup) {
     const wal::BackupHeader& header = backup->header;
@@ -287,7 +286,7 @@ InspectionReport inspectBackup(const std::string& path) {
     out.json["bytes"] = header.fileBytes();
     out.json["version"] = header.version;
     out.lines +=
-        fmt::format("Contents:    {}\nSize:        {}\nVersion:     {}\n", backupSummary(header),
+        std::format("Contents:    {}\nSize:        {}\nVersion:     {}\n", backupSummary(header),
                     formatBytes(header.fileBytes()), header.version);
   }
   std::vector<wal::Damage> all;

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <format>
 #include <utility>
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include "node/directory/file_kinds.h"
@@ -78,12 +78,12 @@ std::string warningOfLoss(wal::Folder& folder, const node::Survivor& survivor) {
     return {};
   }
   const std::string ofDamage =
-      survivor.damage ? fmt::format(
+      survivor.damage ? std::format(
                             "{}\nThe log may have had more entries. What is "
                             "left of the log stays in files named {}*.\n",
                             survivor.damage->message, node::fileName(node::FileKind::Damaged))
                       : "";
-  return fmt::format(
+  return std::format(
       "\nEntry {} and all later ones are lost, even if they were acknowledged.\n"
       "The last entry that can be read is {}.\n{}",
       survivor.last.value + 1, end.value, ofDamage);
@@ -95,10 +95,10 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
   const bool isRemoved = self.state == node::MemberRecord::State::Removed;
   const std::string ofWrongMember = warningOfWrongMember(survivor.roster);
   const auto log = node::LogSummary::of(survivor.log.state());
-  const std::string summary = fmt::format(
+  const std::string summary = std::format(
       "Directory:   {}\n{}{}Keys:        {}\n{}{}{}{}", flags.data, rosterLines(survivor.roster),
       survivor.last > log.lastIndex
-          ? fmt::format("Last entry:  {}, in a snapshot\n", survivor.last.value)
+          ? std::format("Last entry:  {}, in a snapshot\n", survivor.last.value)
           : logLines(log),
       keys, warningOfLoss(folder, survivor),
       isRemoved ? "\nThis member was removed, so it lacks all later writes.\n" : "",
@@ -113,7 +113,7 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
   const auto cluster =
       runtime::recoverSurvivor(folder, std::move(survivor), flagNames(), flags.retires);
   if (!cluster) return failToRecover(cluster.error().message);
-  writeOutput(fmt::format(
+  writeOutput(std::format(
       "Recovered: member {} is the only member of the new cluster {}.\n"
       "Start it as before. Then start each new member with an empty directory, and with\n"
       "--bootstrap or --join {} in place of --cluster.\n",

@@ -1,7 +1,6 @@
 // The subcommand `restore`: it makes a backup the data directory of a new cluster of one.
 #include <charconv>
-
-#include <fmt/format.h>
+#include <format>
 
 #include "redis/lua/self_check.h"
 #include "redis/store.h"
@@ -58,7 +57,7 @@ int restoreInto(const RestoreFlags& flags, std::uint64_t retired) {
     printError(restored.error().message);
     return exitFailure;
   }
-  writeOutput(fmt::format(
+  writeOutput(std::format(
       "Restored: member 1 is the only member of the new cluster {}.\n{}"
       "Start it with its usual settings. Then start each other member with an empty directory.\n",
       clusterIdText(restored->cluster),

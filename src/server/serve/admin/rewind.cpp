@@ -3,8 +3,7 @@
 
 #include <chrono>
 #include <filesystem>
-
-#include <fmt/format.h>
+#include <format>
 
 #include "redis/lua/self_check.h"
 #include "runtime/callback_sink.h"
@@ -71,20 +70,20 @@ wal::Result<node::Rewound> rewindWithProgress(wal::Folder& folder, CheckedStore&
   return node::rewind(folder, store, target, [&](Index index) {
     if (steady_clock::now() < shownAt + rewindProgressInterval) return;
     shownAt = steady_clock::now();
-    writeError(fmt::format("Replaying entry {}.\n", index.value));
+    writeError(std::format("Replaying entry {}.\n", index.value));
   });
 }
 
 std::string describeRewound(const node::Rewound& state) {
   std::string lines =
-      fmt::format("It has the state after entry {}. This member's log ends at entry {}.\n",
+      std::format("It has the state after entry {}. This member's log ends at entry {}.\n",
                   state.last.value, state.logEnd.value);
   if (state.last <= state.committed) {
     lines += "All of its entries are committed.\n";
   } else if (state.committed == Index{0}) {
     lines += "All of its entries may be uncommitted.\n";
   } else {
-    lines += fmt::format(
+    lines += std::format(
         "Its entries from {} on may be uncommitted. To leave them out, give --index {}.\n",
         state.committed.value + 1, state.committed.value);
   }
@@ -115,7 +114,7 @@ int saveRewound(const std::string& path, const runtime::BackupPath& place,
   const auto saved = writeBackupFile(place, header, [&](SnapshotSink& sink) { store.save(sink); });
   if (!saved) return failToRewind(saved.error());
   writeOutput(
-      fmt::format("Saved {}: {}.\n{}", path, backupSummary(header), describeRewound(state)));
+      std::format("Saved {}: {}.\n{}", path, backupSummary(header), describeRewound(state)));
   return exitSuccess;
 }
 

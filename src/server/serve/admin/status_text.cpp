@@ -2,8 +2,7 @@
 
 #include <algorithm>
 #include <array>
-
-#include <fmt/format.h>
+#include <format>
 
 #include "node/event.h"
 #include "serve/advertised.h"
@@ -15,14 +14,14 @@ namespace {
 
 using StatusRow = std::array<std::string, 9>;
 
-std::string clusterName(const Status& status) { return fmt::format("{:016x}", status.cluster); }
+std::string clusterName(const Status& status) { return std::format("{:016x}", status.cluster); }
 
 // "2", or "2, held at 1".
 std::string knownVersionText(const MemberStatus& member) {
   if (!member.knownVersion) return "-";
   const MachineVersion known = *member.knownVersion;
   const MachineVersion allowed = member.allowedVersion.value_or(known);
-  return allowed < known ? fmt::format("{}, held at {}", known.value, allowed.value)
+  return allowed < known ? std::format("{}, held at {}", known.value, allowed.value)
                          : std::to_string(known.value);
 }
 
@@ -31,13 +30,13 @@ std::string versionLine(const Status& status) {
   const bool isHoldLate = std::ranges::any_of(status.members, [&](const MemberStatus& each) {
     return each.allowedVersion < each.knownVersion && each.allowedVersion < status.version;
   });
-  return fmt::format("Version {} is in force.{}{}{}\n", status.version.value,
+  return std::format("Version {} is in force.{}{}{}\n", status.version.value,
                      why.empty() ? "" : " ", text::printable(why),
                      isHoldLate ? " A lower --max-version cannot undo that." : "");
 }
 
 std::string toleranceLine(const Status& status) {
-  std::string line = fmt::format("The cluster tolerates {} more {}.", status.failureTolerance,
+  std::string line = std::format("The cluster tolerates {} more {}.", status.failureTolerance,
                                  status.failureTolerance == 1 ? "failure" : "failures");
   for (const MemberStatus& member : status.members) {
     if (member.health != MemberHealth::Healthy)
@@ -53,8 +52,8 @@ std::string standbyLines(const Status& status) {
   for (const MemberStatus& member : status.members) {
     if (!member.isStandby) continue;
     lines +=
-        fmt::format("Standby {} lags by {}.\n", member.id.value,
-                    member.lagTime ? fmt::format("at most {:.1f} s", lagSeconds(*member.lagTime))
+        std::format("Standby {} lags by {}.\n", member.id.value,
+                    member.lagTime ? std::format("at most {:.1f} s", lagSeconds(*member.lagTime))
                                    : "an unknown time");
   }
   return lines;
@@ -64,7 +63,7 @@ std::string priorityLine(const Status& status) {
   std::string line;
   for (const MemberStatus& member : status.members) {
     if (member.priority == 0) continue;
-    line += fmt::format("{}member {} has {}", line.empty() ? "Priorities: " : ", ", member.id.value,
+    line += std::format("{}member {} has {}", line.empty() ? "Priorities: " : ", ", member.id.value,
                         member.priority);
   }
   if (status.isPriorityOverruled)
@@ -119,7 +118,7 @@ std::string tableOfMembers(const std::vector<MemberStatus>& members) {
   std::string table;
   for (const StatusRow& row : rows) {
     for (std::size_t i = 0; i + 1 < row.size(); ++i) {
-      table += fmt::format("{:<{}}  ", row[i], widths[i]);
+      table += std::format("{:<{}}  ", row[i], widths[i]);
     }
     table += row.back() + "\n";
   }
@@ -184,9 +183,9 @@ std::string troubleLines(const Status& status) {
 std::string statusAsText(const Status& status) {
   if (status.members.empty()) return text::printable(status.problem) + "\n";
   std::string out =
-      fmt::format("This is member {} of cluster {}.", status.id.value, clusterName(status));
+      std::format("This is member {} of cluster {}.", status.id.value, clusterName(status));
   if (const std::optional<ServerId> leader = answeringLeader(status)) {
-    out += fmt::format(" Member {} leads term {}.", leader->value, status.term.value);
+    out += std::format(" Member {} leads term {}.", leader->value, status.term.value);
   }
   out += troubleLines(status);
   out += "\n\n" + tableOfMembers(status.members) + "\n" + versionLine(status) +
@@ -194,7 +193,7 @@ std::string statusAsText(const Status& status) {
   for (const MemberStatus& member : status.members) {
     if (!member.report || member.report->problem.empty()) continue;
     if (member.report->problem == status.problem) continue;
-    out += fmt::format("Member {} says: {}\n", member.id.value,
+    out += std::format("Member {} says: {}\n", member.id.value,
                        text::printable(member.report->problem));
   }
   return out;
@@ -241,11 +240,11 @@ const char* roleName(RoleName role) {
 
 std::string formatBytes(std::uint64_t bytes) {
   constexpr std::array units = {"KiB", "MiB", "GiB", "TiB"};
-  if (bytes < 1024) return fmt::format("{} B", bytes);
+  if (bytes < 1024) return std::format("{} B", bytes);
   double size = static_cast<double>(bytes) / 1024;
   std::size_t unit = 0;
   for (; size >= 1024 && unit + 1 < units.size(); ++unit) size /= 1024;
-  return fmt::format("{:.1f} {}", size, units.at(unit));
+  return std::format("{:.1f} {}", size, units.at(unit));
 }
 
 }  // namespace raft::serve

@@ -2,10 +2,10 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
+#include <format>
 #include <sstream>
 #include <utility>
 
-#include <fmt/format.h>
 #include <poll.h>
 #include <unistd.h>
 
@@ -55,7 +55,7 @@ std::string roleAt(std::uint64_t port) {
     return text::printable(info.substr(begin, info.find('\r', begin) - begin));
   };
   if (field("role").empty()) return info.empty() ? "runs, but does not answer" : "runs";
-  return fmt::format("{} in term {}, committed up to entry {}", field("role"), field("term"),
+  return std::format("{} in term {}, committed up to entry {}", field("role"), field("term"),
                      field("commit_index"));
 }
 
@@ -118,8 +118,8 @@ class LocalCluster {
 
   static std::string rowOf(const LocalMember& member) {
     const std::string process =
-        member.isAlive() ? fmt::format("process {}", member.process->pid()) : "down";
-    return fmt::format("  member {}  port {}  {}", member.number, member.planned.port, process);
+        member.isAlive() ? std::format("process {}", member.process->pid()) : "down";
+    return std::format("  member {}  port {}  {}", member.number, member.planned.port, process);
   }
 
   static std::string pageOf(const LocalMember& member) {
@@ -128,13 +128,13 @@ class LocalCluster {
 
   std::string introduction() const {
     std::string out =
-        fmt::format("A cluster of {} on 127.0.0.1, with {} data in {}:\n", members_.size(),
+        std::format("A cluster of {} on 127.0.0.1, with {} data in {}:\n", members_.size(),
                     plan_.hasOldData ? "the earlier" : "its", text::printable(data_));
     for (const LocalMember& member : members_) out += rowOf(member) + "\n";
     std::string pages;
     for (const LocalMember& member : members_) pages += pageOf(member) + " ";
     out += "Watch it in a browser, at any member:\n" + text::wrapped(pages, 80, 2);
-    return out + fmt::format(
+    return out + std::format(
                      "In another terminal, try: redis-cli -p {} set x 10\n"
                      "Here, type {}.\n"
                      "Ctrl-C stops all; the data stays.\n\n",
@@ -148,14 +148,14 @@ class LocalCluster {
     flags.insert(flags.end(), {"--http", loopbackAt(member.httpPort)});
     Result<std::unique_ptr<MemberProcess>> process = MemberProcess::start(flags);
     if (!process)
-      return story_.add(fmt::format("Member {}: {}", member.number, process.error().message));
+      return story_.add(std::format("Member {}: {}", member.number, process.error().message));
     member.process = std::move(*process);
     member.reportedState = State::Running;
     member.hasListened = false;
     if (!isStarted_) return;
-    story_.add(fmt::format("Member {} is process {} now.", member.number, member.process->pid()));
+    story_.add(std::format("Member {} is process {} now.", member.number, member.process->pid()));
     if (member.httpPort == before) return;
-    story_.add(fmt::format("Member {} has its page at {} now.", member.number, pageOf(member)));
+    story_.add(std::format("Member {} has its page at {} now.", member.number, pageOf(member)));
   }
 
   // Waits for a log, for `input`, or for a signal. Only the timeout notices a paused member.
@@ -197,22 +197,22 @@ class LocalCluster {
   void reportState(LocalMember& member) {
     const MemberProcess& process = *member.process;
     member.reportedState = process.state();
-    const std::string name = fmt::format("Member {} (process {})", member.number, process.pid());
+    const std::string name = std::format("Member {} (process {})", member.number, process.pid());
     if (member.reportedState == State::Running) return story_.add(name + " resumes.");
     if (member.reportedState == State::Paused) return story_.add(name + " pauses.");
     member.leadsSince.reset();
     const std::string how =
-        process.endSignal() != 0  ? fmt::format("crashes, by signal {}", process.endSignal())
-        : process.exitCode() != 0 ? fmt::format("fails, with exit code {}", process.exitCode())
+        process.endSignal() != 0  ? std::format("crashes, by signal {}", process.endSignal())
+        : process.exitCode() != 0 ? std::format("fails, with exit code {}", process.exitCode())
                                   : "stops";
     story_.addEnd(member.number,
-                  fmt::format("{} {}. To restart it, type `start {}`.", name, how, member.number));
+                  std::format("{} {}. To restart it, type `start {}`.", name, how, member.number));
     const auto alive =
         static_cast<std::uint32_t>(std::ranges::count_if(members_, &LocalMember::isAlive));
     const std::uint32_t needed = majority(static_cast<std::uint32_t>(members_.size()));
     if (alive + 1 != needed) return;
     story_.add(
-        fmt::format("That leaves {} of {}, and a majority is {}. Commands fail until more "
+        std::format("That leaves {} of {}, and a majority is {}. Commands fail until more "
                     "members run.",
                     alive, members_.size(), needed));
   }
@@ -235,7 +235,7 @@ class LocalCluster {
       if (!member) return show(member.error().message + "\n");
       stops ? kill(**member) : restart(**member);
     } else {
-      show(fmt::format("Type {}. Send Redis commands with a client, such as redis-cli -p {}.\n",
+      show(std::format("Type {}. Send Redis commands with a client, such as redis-cli -p {}.\n",
                        typedCommands, members_[0].planned.port));
     }
   }
@@ -250,7 +250,7 @@ class LocalCluster {
     }
     const std::uint64_t number = text::parseCount(name).value_or(0);
     if (number != 0 && number <= members_.size()) return &members_[number - 1];
-    return notDone(fmt::format("`{}` needs `leader` or the ID of a member, from 1 to {}.", verb,
+    return notDone(std::format("`{}` needs `leader` or the ID of a member, from 1 to {}.", verb,
                                members_.size()));
   }
 
@@ -261,7 +261,7 @@ class LocalCluster {
   }
 
   void kill(LocalMember& member) {
-    if (!member.isAlive()) return show(fmt::format("Member {} is down already.\n", member.number));
+    if (!member.isAlive()) return show(std::format("Member {} is down already.\n", member.number));
     member.process->kill();
     while (member.isAlive()) pollMembers(-1);
   }
@@ -272,8 +272,8 @@ class LocalCluster {
     const std::string hint =
         down == members_.end()
             ? ""
-            : fmt::format(" Member {0} is down: type `start {0}`.", down->number);
-    show(fmt::format("Member {} runs already.{}\n", member.number, hint));
+            : std::format(" Member {0} is down: type `start {0}`.", down->number);
+    show(std::format("Member {} runs already.{}\n", member.number, hint));
   }
 
   // Shows the story of the shutdown only if a member fails, since the elections are expected.
@@ -288,7 +288,7 @@ class LocalCluster {
     });
     if (hasFailed) show(story_.take());
     show(
-        fmt::format("\nAll members have stopped. The data stays in {}.\n", text::printable(data_)));
+        std::format("\nAll members have stopped. The data stays in {}.\n", text::printable(data_)));
     return hasFailed ? exitFailure : exitSuccess;
   }
 

@@ -4,6 +4,7 @@
 #include <array>
 #include <cerrno>
 #include <filesystem>
+#include <format>
 #include <system_error>
 #include <utility>
 
@@ -11,7 +12,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "node/words.h"
 #include "posix/descriptor.h"
 #include "runtime/options.h"
 #include "serve/cluster/ports.h"
@@ -84,7 +84,7 @@ Flag optionalFlag(Flag (*make)(std::string, T&, Bounds<T>, const std::string&), 
 }
 
 std::string memberFolder(const std::string& data, std::uint64_t number) {
-  return std::filesystem::path(data) / node::words("member-", number);
+  return std::filesystem::path(data) / std::format("member-{}", number);
 }
 
 // The servers and the ports of the last start, if there was one.
@@ -126,21 +126,22 @@ struct ClusterLayout {
 Result<> checkPortRanges(const ClusterLayout& layout) {
   const auto& [servers, port, peerPort] = layout;
   const auto range = [more = servers - 1](std::uint64_t first) {
-    return node::words("the ports ", first, " to ", first + more);
+    return std::format("the ports {} to {}", first, first + more);
   };
   for (const auto& [flag, first] :
        {std::pair("--port", port), {"--peer-port", peerPort.value_or(1)}}) {
     if (first + servers - 1 <= highestPort) continue;
-    return notDone(node::words(flag, ": ", servers, " members need ", range(first),
-                               ", and the highest port is ", highestPort, "."));
+    return notDone(std::format("{}: {} members need {}, and the highest port is {}.", flag, servers,
+                               range(first), highestPort));
   }
   if (!peerPort) return {};
   for (const auto& [use, first] :
        {std::pair("clients", port), {"pages", port + httpPortDistance}}) {
     if (*peerPort >= first + servers || first >= *peerPort + servers) continue;
-    return notDone(node::words("--peer-port: members would reach each other at ", range(*peerPort),
-                               ", but ", range(first), " are for ", use,
-                               ". Choose another --peer-port or --port."));
+    return notDone(
+        std::format("--peer-port: members would reach each other at {}, but {} are for {}. Choose "
+                    "another --peer-port or --port.",
+                    range(*peerPort), range(first), use));
   }
   return {};
 }
@@ -151,22 +152,22 @@ Result<> checkPortsAreFree(const ClusterLayout& layout) {
       const int error = LoopbackSocket(each).bind();
       if (error == 0) continue;
       const std::string use =
-          each == port ? "" : node::words(", where members reach the one of port ", port);
+          each == port ? "" : std::format(", where members reach the one of port {}", port);
       const char* const advice =
           error == EADDRINUSE ? "Stop the program that has it, which may be this cluster, or choose"
                               : "Choose";
-      return notDone(node::words("Cannot listen at port ", each, use, ": ",
-                                 std::generic_category().message(error), ". ", advice,
-                                 " other ports with ", each == port ? "--port." : "--peer-port."));
+      return notDone(std::format("Cannot listen at port {}{}: {}. {} other ports with {}", each,
+                                 use, std::generic_category().message(error), advice,
+                                 each == port ? "--port." : "--peer-port."));
     }
   }
   return {};
 }
 
 wal::Result<> writePlan(runtime::PosixFolder& folder, const ClusterLayout& layout) {
-  std::string plan = node::words("servers = ", layout.servers, "\nport = ", layout.port, "\n");
-  if (layout.peerPort) plan += node::words("peer-port = ", *layout.peerPort, "\n");
-  const std::string temporary = node::words(planFile, ".new");
+  std::string plan = std::format("servers = {}\nport = {}\n", layout.servers, layout.port);
+  if (layout.peerPort) plan += std::format("peer-port = {}\n", *layout.peerPort);
+  const std::string temporary = std::format("{}.new", planFile);
   const auto file = folder.create(temporary);
   if (!file) return std::unexpected(file.error());
   wal::Result<> result = (*file)->write(0, plan);
@@ -192,7 +193,7 @@ std::vector<PlannedMember> planMembers(const ClusterOptions& options, const Clus
         "--cluster",        all,
         "--log-replication"};
     if (const std::optional<Duration> timeout = options.electionTimeout) {
-      flags.insert(flags.end(), {"--election-timeout", node::words(timeout->count(), "us")});
+      flags.insert(flags.end(), {"--election-timeout", std::format("{}us", timeout->count())});
     }
     if (options.leaseReads) flags.emplace_back("--lease-reads");
     if (options.clusterEnabled) flags.emplace_back("--cluster-enabled");
@@ -224,9 +225,10 @@ Result<ClusterPlan> planCluster(const ClusterOptions& options) {
   const std::uint64_t servers = options.servers.value_or(last->servers.value_or(defaultServers));
   const std::uint64_t port = options.port.value_or(last->port.value_or(defaultFirstPort));
   if (const std::uint64_t before = last->servers.value_or(servers); before != servers) {
-    return notDone(node::words(
-        "--servers: '", options.data, "' has a cluster of ", before, ", not ", servers,
-        ". Leave out --servers to start that one, or name another directory with --data."));
+    return notDone(
+        std::format("--servers: '{}' has a cluster of {}, not {}. Leave out --servers to start "
+                    "that one, or name another directory with --data.",
+                    options.data, before, servers));
   }
   const ClusterLayout layout = {servers, port,
                                 options.peerPort ? options.peerPort : last->peerPort};

@@ -1,9 +1,9 @@
 #include "serve/cluster/story.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
-#include "node/words.h"
 #include "text/text.h"
 
 namespace raft::serve {
@@ -50,9 +50,9 @@ std::string ClusterStory::take() {
     const bool namesItsAuthor =
         line.kind == "role" || line.kind == "election" || line.kind == replicationKind;
     const bool needsName = author != 0 && !isOfAll && !namesItsAuthor;
-    out += node::words(timeOfDay(line.time), "  ",
-                       needsName ? node::words("Member ", author, ": ") : "",
-                       text::printable(line.message), "\n");
+    out += std::format("{}  {}{}\n", timeOfDay(line.time),
+                       needsName ? std::format("Member {}: ", author) : "",
+                       text::printable(line.message));
   }
   return out;
 }

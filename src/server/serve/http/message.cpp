@@ -1,9 +1,8 @@
 #include "serve/http/message.h"
 
 #include <charconv>
+#include <format>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "redis/protocol/words.h"
 #include "serve/limits.h"
@@ -83,7 +82,7 @@ HttpRequest HttpRequestParser::completedRequest() const {
 }
 
 std::string httpResponse(const HttpRequest& request, const HttpReply& reply) {
-  return fmt::format(
+  return std::format(
       "HTTP/1.1 {} {}\r\n"
       "{}"
       "Cache-Control: no-store\r\n"

@@ -1,9 +1,10 @@
 #include "serve/http/metrics.h"
 
 #include <algorithm>
+#include <concepts>
+#include <format>
 #include <fstream>
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include "raft/server.h"
@@ -19,10 +20,13 @@ class MetricsWriter {
   // Begins a metric. add() gives it its values.
   void begin(std::string_view name, std::string_view type, std::string_view help) {
     name_ = name;
-    text_ += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name, help, type);
+    text_ += std::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name, help, type);
   }
-  void add(std::string_view suffix, auto value) {
-    text_ += fmt::format("{}{} {}\n", name_, suffix, value);
+  void add(std::string_view suffix, std::integral auto value) {
+    text_ += std::format("{}{} {}\n", name_, suffix, value);
+  }
+  void add(std::string_view suffix, double value) {
+    text_ += std::format("{}{} {:.15g}\n", name_, suffix, value);
   }
 
   void gauge(std::string_view name, std::uint64_t value, std::string_view help) {
@@ -40,7 +44,7 @@ class MetricsWriter {
     for (std::size_t i = 0; i < Histogram::bounds.size(); ++i) {
       const double bound = static_cast<double>(Histogram::bounds[i]) / microsecondsPerSecond;
       count += values.counts[i];
-      add(fmt::format("_bucket{{le=\"{}\"}}", bound), count);
+      add(std::format("_bucket{{le=\"{:g}\"}}", bound), count);
     }
     count += values.counts.back();
     add("_bucket{le=\"+Inf\"}", count);
@@ -74,7 +78,7 @@ void writeRaftMetrics(MetricsWriter& out, const Status& status, const StepCounts
             "1 on leader loss, write failure, divergence, or an alarm other than a warning.");
   out.begin("raftlab_alarm", "gauge", "1 while the alarm with this `name` is active, else 0.");
   for (const Error::Code code : node::alarmCodes()) {
-    out.add(fmt::format("{{name=\"{}\"}}", node::alarmNameOf(code)),
+    out.add(std::format("{{name=\"{}\"}}", node::alarmNameOf(code)),
             std::ranges::count(status.alarms, code, &Alarm::code) != 0 ? 1 : 0);
   }
   out.gauge("raftlab_version_in_force", status.version.value,
@@ -95,7 +99,7 @@ void writeRaftMetrics(MetricsWriter& out, const Status& status, const StepCounts
 }
 
 std::string labelOf(const MemberStatus& member) {
-  return fmt::format("{{member=\"{}\"}}", member.id.value);
+  return std::format("{{member=\"{}\"}}", member.id.value);
 }
 
 void writeDistanceMetrics(MetricsWriter& out, const Status& status) {

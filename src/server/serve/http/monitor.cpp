@@ -1,6 +1,7 @@
 #include "serve/http/monitor.h"
 
-#include "node/words.h"
+#include <format>
+
 #include "runtime/loop_service.h"
 #include "serve/admin/status_text.h"
 #include "serve/http/host.h"
@@ -27,7 +28,7 @@ HttpReply staticFile(const std::string& path) {
 HttpReply replyWhileLoading(const std::string& path) {
   if (path == "/livez") return {HTTP_STATUS_OK, "ok\n"};
   if (path != "/readyz" && path != "/metrics" && path != "/page.json") return staticFile(path);
-  return {HTTP_STATUS_SERVICE_UNAVAILABLE, node::words(runtime::loadingSentence, "\n")};
+  return {HTTP_STATUS_SERVICE_UNAVAILABLE, std::format("{}\n", runtime::loadingSentence)};
 }
 
 Json figuresAsJson(const MetricsSample& sample) {
@@ -99,7 +100,7 @@ HttpReply Monitor::liveness() const {
   const auto silence = std::chrono::floor<std::chrono::seconds>(Clock::now() - publishedAt_);
   if (silence < livenessTimeout) return {HTTP_STATUS_OK, "ok\n"};
   return {HTTP_STATUS_SERVICE_UNAVAILABLE,
-          node::words("This member's event loop has been blocked for ", silence.count(), " s.\n")};
+          std::format("This member's event loop has been blocked for {} s.\n", silence.count())};
 }
 
 void Monitor::checkReadiness(const HttpServer::Respond& respond) const {

@@ -1,8 +1,8 @@
 #include "serve/member/audit_log.h"
 
 #include <algorithm>
+#include <format>
 
-#include "node/words.h"
 #include "redis/protocol/words.h"
 
 namespace raft::serve {
@@ -12,9 +12,9 @@ LogEntry auditEntryOf(const redis::AuditRecord& record, Duration startedAt) {
                                    .client = std::string(record.address),
                                    .index = record.index.value,
                                    .time = logTimeOf(record.time)};
-  const std::string message =
-      node::words("User ", change.user, change.client.empty() ? "" : " at ", change.client, " ran ",
-                  std::string(record.action), " (entry ", change.index, ", ", change.time, ").");
+  const std::string message = std::format("User {}{}{} ran {} (entry {}, {}).", change.user,
+                                          change.client.empty() ? "" : " at ", change.client,
+                                          std::string(record.action), change.index, change.time);
   LogEntry entry = record.time >= startedAt
                        ? LogEntry{"audit", "changeApplied", message}
                        : LogEntry{"audit", "changeReplayed",
@@ -27,8 +27,8 @@ LogEntry senderEntryOf(std::string_view command, std::string_view address) {
   std::string name = redis::upperCase(command);
   std::ranges::replace(name, '|', ' ');
   return {"audit", "changeAcknowledged",
-          node::words("This member has acknowledged ", name, " to its client at ",
-                      std::string(address), ".")};
+          std::format("This member has acknowledged {} to its client at {}.", name,
+                      std::string(address))};
 }
 
 }  // namespace raft::serve

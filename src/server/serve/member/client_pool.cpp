@@ -1,6 +1,7 @@
 #include "serve/member/client_pool.h"
 
-#include "node/words.h"
+#include <format>
+
 #include "serve/member/backup_streams.h"
 
 namespace raft::serve {
@@ -149,21 +150,20 @@ void ClientPool::logLimitErrors() {
   const std::uint64_t before = std::exchange(loggedLimitErrors_, statistics.limitErrors);
   if (before == statistics.limitErrors) return;
   host_.log({"other", "limitReached",
-             node::words("This member has refused ", statistics.limitErrors - before,
-                         " of its clients' commands, scripts or transactions at a limit. The last "
-                         "one got: ",
-                         statistics.lastLimitError)});
+             std::format("This member has refused {} of its clients' commands, scripts or "
+                         "transactions at a limit. The last one got: {}",
+                         statistics.limitErrors - before, statistics.lastLimitError)});
 }
 
 void ClientPool::noteMemoryLimit() {
   if (!shared_.service.statistics.hasRefusedForMemory) return;
   if (std::exchange(hasLoggedMemoryLimit_, true)) return;
-  host_.log({"other", "memoryLimitReached",
-             node::words(
-                 "This member has refused a write with OOM: the memory limit is ",
-                 shared_.service.memoryLimit(),
-                 " bytes. Delete keys, or override --max-memory with CONFIG SET maxmemory. Further "
-                 "refusals are not logged.")});
+  host_.log(
+      {"other", "memoryLimitReached",
+       std::format(
+           "This member has refused a write with OOM: the memory limit is {} bytes. Delete keys, "
+           "or override --max-memory with CONFIG SET maxmemory. Further refusals are not logged.",
+           shared_.service.memoryLimit())});
 }
 
 void ClientPool::dropSlowClients() {
@@ -180,10 +180,10 @@ void ClientPool::dropSlowClients() {
     // The page shows the log, so this names no address.
     host_.log(
         {"connection", "slowClientDropped",
-         node::words("Client ", id, " is closed: it is slow to read or to send, and holds ",
-                     (bytes + budget_.freeBytes()) >> 10, " KiB of the ", budget_.limit() >> 20,
-                     " MiB that all clients' buffers may have. A higher --max-reply raises "
-                     "that limit.")});
+         std::format(
+             "Client {} is closed: it is slow to read or to send, and holds {} KiB of the {} MiB "
+             "that all clients' buffers may have. A higher --max-reply raises that limit.",
+             id, (bytes + budget_.freeBytes()) >> 10, budget_.limit() >> 20)});
     ++shared_.dropped.slow;
     strangers_.erase(id);
     clients_.at(id).drop({});
@@ -206,7 +206,7 @@ void ClientPool::noteLoss(redis::pubsub::Loss loss, std::uint64_t subscribers) {
   const auto note = [this, subscribers](std::uint64_t& counter, const char* why) {
     counter += subscribers;
     host_.log({"connection", "subscribersDropped",
-               node::words("This member closes ", subscribers, " of its subscribers: ", why)});
+               std::format("This member closes {} of its subscribers: {}", subscribers, why)});
   };
   using enum redis::pubsub::Loss;
   switch (loss) {

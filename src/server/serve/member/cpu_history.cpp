@@ -1,8 +1,8 @@
 #include "serve/member/cpu_history.h"
 
 #include <cfenv>
+#include <format>
 
-#include "node/words.h"
 #include "redis/commands/command.h"
 #include "redis/refused_scripts.h"
 #include "redis/request.h"
@@ -24,7 +24,7 @@ constexpr std::string_view thisCpu = otherCpu;
 #endif
 
 std::string cpuFilePrefix(std::string_view cpu) {
-  return node::words(node::fileName(node::FileKind::Cpu), cpu, "-");
+  return std::format("{}{}-", node::fileName(node::FileKind::Cpu), cpu);
 }
 
 std::string cpuFileName(std::string_view cpu, Index after) {
@@ -90,16 +90,19 @@ std::string CpuHistory::watch(Index index, std::string_view request,
   std::string answer = apply();
   // In the other direction, the flags prove nothing: x86-64 raises none for some casts.
   if (std::fetestexcept(flags) == 0 && cpu == x86Cpu && thisCpu == armCpu) return answer;
-  std::string why =
-      node::words(path_, ": entry ", index, " has a script that may give other results on ",
-                  thisCpu, " than on ", cpu, ". Nothing was changed. ");
+  std::string why = std::format(
+      "{}: entry {} has a script that may give other results on {} than on {}. Nothing was "
+      "changed. ",
+      path_, index, thisCpu, cpu);
   if (cpu == x86Cpu && cpuAfter_.size() == 1) {
-    why += node::words("The directory records no CPU. If the script ran on ", thisCpu,
-                       ", create the empty file ", cpuFileName(thisCpu, 0), " in it. ");
+    why += std::format(
+        "The directory records no CPU. If the script ran on {}, create the empty file {} in it. ",
+        thisCpu, cpuFileName(thisCpu, 0));
   }
-  refusal_ =
-      node::words(why, "If the script ran on ", cpu, ", use that architecture. To move the data, ",
-                  "start the member there and stop it with SIGTERM, or restore a backup.");
+  refusal_ = std::format(
+      "{}If the script ran on {}, use that architecture. To move the data, start the member there "
+      "and stop it with SIGTERM, or restore a backup.",
+      why, cpu);
   return answer;
 }
 

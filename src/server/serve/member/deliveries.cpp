@@ -1,6 +1,7 @@
 #include "serve/member/deliveries.h"
 
-#include "node/words.h"
+#include <format>
+
 #include "serve/limits.h"
 
 namespace raft::serve {
@@ -21,14 +22,15 @@ redis::Redelivery::ClusterView clusterViewOf(const Status& status) {
 void logRedelivery(Host& host, const redis::Redelivery::Outcome& outcome) {
   for (const auto& [member, pops] : outcome.recovered) {
     host.log({"connection", "popsRedelivered",
-              node::words("This member has undone ", pops, " of the blocking pops at member ",
-                          member, ", whose replies may not have reached their clients.")});
+              std::format("This member has undone {} of the blocking pops at member {}, whose "
+                          "replies may not have reached their clients.",
+                          pops, member)});
   }
   if (outcome.lost == 0) return;
   host.log({"connection", "putBackFailed",
-            node::words("This member could not undo ", outcome.lost,
-                        " of the blocking pops, so their elements are lost: their key has another "
-                        "type now.")});
+            std::format("This member could not undo {} of the blocking pops, so their elements are "
+                        "lost: their key has another type now.",
+                        outcome.lost)});
 }
 
 }  // namespace

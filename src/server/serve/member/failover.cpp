@@ -1,9 +1,8 @@
 #include "serve/member/failover.h"
 
 #include <algorithm>
+#include <format>
 #include <vector>
-
-#include <fmt/format.h>
 
 #include "redis/keyspace/script_cache.h"
 #include "redis/waiting/waiters.h"
@@ -107,7 +106,7 @@ redis::ClusterView Failover::clusterView(const Status& status) const {
     const bool isPrimary = at->host == sentinel.master.host && at->port == sentinel.master.port;
     cluster.nodes.insert(
         isPrimary ? cluster.nodes.begin() : cluster.nodes.end(),
-        {.id = redis::sha1Hex(fmt::format("{} {}", status.cluster, member.id.value)),
+        {.id = redis::sha1Hex(std::format("{} {}", status.cluster, member.id.value)),
          .host = at->host,
          .port = at->port,
          .isMyself = isMyself,
@@ -169,11 +168,11 @@ void Failover::announceLostMasters(const Status& status, const SentinelInstance&
     const auto& [id, lost] = known;
     if (keepsClients(memberWithId(status, id))) return false;
     const std::string subject =
-        fmt::format("{} {} {}", settings_.sentinelName, lost.host, lost.port);
+        std::format("{} {} {}", settings_.sentinelName, lost.host, lost.port);
     redis::pubsub::Broker& broker = shared_.service.broker;
     broker.announce("+sdown", "master " + subject);
     broker.announceAtSentinelPort("+sdown", "master " + subject);
-    broker.announce("+switch-master", fmt::format("{} {} {}", subject, master.host, master.port));
+    broker.announce("+switch-master", std::format("{} {} {}", subject, master.host, master.port));
     return true;
   });
   masters_[status.leader.value_or(0)] = master;
@@ -182,10 +181,10 @@ void Failover::announceLostMasters(const Status& status, const SentinelInstance&
 // The Sentinel port announces each change, as Redis does, so that clients follow a FAILOVER.
 void Failover::announceNewMaster(const SentinelInstance& master) {
   const std::string old =
-      std::exchange(lastMaster_, fmt::format("{} {}", master.host, master.port));
+      std::exchange(lastMaster_, std::format("{} {}", master.host, master.port));
   if (old.empty() || old == lastMaster_) return;
   shared_.service.broker.announceAtSentinelPort(
-      "+switch-master", fmt::format("{} {} {}", settings_.sentinelName, old, lastMaster_));
+      "+switch-master", std::format("{} {} {}", settings_.sentinelName, old, lastMaster_));
 }
 
 // An operator's connection stays: it is newer than the loss, or busy with RAFT, as for a backup.

@@ -1,9 +1,9 @@
 #include "serve/member/info.h"
 
 #include <algorithm>
+#include <format>
 #include <random>
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include "raft/quorum.h"
@@ -27,7 +27,7 @@ std::string versionOrUnknown(std::optional<MachineVersion> version) {
 }
 
 std::string memberField(const MemberStatus& member) {
-  return fmt::format(
+  return std::format(
       "address={},voter={:d},connected={:d},known_version={},allowed_version={},diverged={:d}",
       member.address, member.isVoter, member.isConnected, versionOrUnknown(member.knownVersion),
       versionOrUnknown(member.allowedVersion), member.hasDiverged);
@@ -46,7 +46,7 @@ Fields raftFields(const Status& status) {
                    {"raft_version", to_string(status.version.value)},
                    {"raft_known_version", to_string(status.knownVersion.value)}};
   for (const MemberStatus& member : status.members) {
-    fields.emplace_back(fmt::format("raft_member{}", member.id.value), memberField(member));
+    fields.emplace_back(std::format("raft_member{}", member.id.value), memberField(member));
   }
   return fields;
 }
@@ -74,7 +74,7 @@ Fields keyspaceFields(const redis::Dataset& data) {
   for (redis::DatabaseIndex index = 0; index < redis::databaseCount; ++index) {
     const redis::Keyspace& keys = data.database(index);
     if (keys.size() == 0) continue;
-    fields.emplace_back("db" + to_string(index), fmt::format("keys={},expires={},avg_ttl=0",
+    fields.emplace_back("db" + to_string(index), std::format("keys={},expires={},avg_ttl=0",
                                                              keys.size(), keys.expiringCount()));
     if (const std::uint64_t hashes = keys.countWithFieldDeadlines(); hashes != 0)
       fields.back().second += ",subexpiry=" + to_string(hashes);
@@ -100,11 +100,11 @@ Fields statsFields(const redis::ServerContext& service, const ServerStats& stats
   Fields fields = {
       {"total_connections_received", to_string(stats.connections - stats.connectionsAtReset)},
       {"total_commands_processed", total(&Traffic::commands)},
-      {"instantaneous_ops_per_sec", fmt::format("{:.0f}", rate(&Traffic::commands))},
+      {"instantaneous_ops_per_sec", std::format("{:.0f}", rate(&Traffic::commands))},
       {"total_net_input_bytes", total(&Traffic::receivedBytes)},
       {"total_net_output_bytes", total(&Traffic::sentBytes)},
-      {"instantaneous_input_kbps", fmt::format("{:.2f}", rate(&Traffic::receivedBytes) / 1024)},
-      {"instantaneous_output_kbps", fmt::format("{:.2f}", rate(&Traffic::sentBytes) / 1024)},
+      {"instantaneous_input_kbps", std::format("{:.2f}", rate(&Traffic::receivedBytes) / 1024)},
+      {"instantaneous_output_kbps", std::format("{:.2f}", rate(&Traffic::sentBytes) / 1024)},
       {"rejected_connections", to_string(stats.refusedConnections - stats.refusedAtReset)},
       {"expired_keys", to_string(stats.expiredKeys - stats.expiredAtReset)},
       {"evicted_keys", to_string(stats.evictedKeys - stats.evictedAtReset)},
@@ -125,7 +125,7 @@ Fields statsFields(const redis::ServerContext& service, const ServerStats& stats
 std::string newRunId() {
   std::random_device device;
   std::string id;
-  while (id.size() < 40) id += fmt::format("{:08x}", device());
+  while (id.size() < 40) id += std::format("{:08x}", device());
   return id;
 }
 

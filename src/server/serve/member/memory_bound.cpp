@@ -1,9 +1,8 @@
 #include "serve/member/memory_bound.h"
 
 #include <algorithm>
+#include <format>
 #include <fstream>
-
-#include "node/words.h"
 
 namespace raft::serve {
 namespace {
@@ -45,13 +44,14 @@ std::optional<std::string> checkCgroupMemory(const ServerSettings& settings,
   const std::uint64_t limit = cgroupMemoryLimit(root);
   if (limit == noCgroupLimit) return std::nullopt;
   const std::string risk =
-      node::words("The kernel may kill this member: its cgroup allows ", limit >> 20, " MiB, and ");
+      std::format("The kernel may kill this member: its cgroup allows {} MiB, and ", limit >> 20);
   if (settings.limits.memoryBytes == 0) return risk + "its data has no limit. Set --max-memory.";
   const std::uint64_t needed = residentBound(settings);
   if (limit >= needed) return std::nullopt;
-  return node::words(risk, "it may need ", ((needed - 1) >> 20) + 1,
-                     " MiB. Raise that limit, or lower --max-memory, --max-reply, --script-memory "
-                     "or --snapshot-after.");
+  return std::format(
+      "{}it may need {} MiB. Raise that limit, or lower --max-memory, --max-reply, --script-memory "
+      "or --snapshot-after.",
+      risk, ((needed - 1) >> 20) + 1);
 }
 
 std::optional<std::uint64_t> memoryCeiling(const ServerSettings& settings,
@@ -69,9 +69,10 @@ std::string whyTooMuchMemory(const Status& status, std::uint64_t present, std::u
   for (const MemberStatus& member : status.members) {
     const std::uint64_t ceiling = memoryCeilingOf(member).value_or(UINT64_MAX);
     if (bytesOf(wanted) <= ceiling) continue;
-    return node::words("the cgroup of member ", member.id, " has room for ", ceiling,
-                       " bytes of data. Restart that member with more memory, or with a lower "
-                       "--max-reply, --script-memory or --snapshot-after");
+    return std::format(
+        "the cgroup of member {} has room for {} bytes of data. Restart that member with more "
+        "memory, or with a lower --max-reply, --script-memory or --snapshot-after",
+        member.id, ceiling);
   }
   return {};
 }

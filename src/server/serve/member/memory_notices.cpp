@@ -1,8 +1,8 @@
 #include "serve/member/memory_notices.h"
 
+#include <format>
 #include <utility>
 
-#include "node/words.h"
 #include "redis/eviction.h"
 #include "serve/limits.h"
 #include "serve/member/memory_bound.h"
@@ -19,21 +19,23 @@ void MemoryNotices::update(const redis::Dataset& data, MachineVersion version) {
   const std::uint64_t percent = limit == 0 ? 0 : 100 * kept / limit;
   if (percent < memoryRelievedPercent) isNearlyFull_ = false;
   if (percent < memoryNearlyFullPercent || std::exchange(isNearlyFull_, true)) return;
-  host_.log({"other", "memoryNearlyFull",
-             node::words("Data that is never evicted takes ", percent, " % of the limit of ", limit,
-                         " bytes. At the limit, writes fail and job queues can lose jobs. Delete "
-                         "keys, or raise it with CONFIG SET maxmemory.")});
+  host_.log(
+      {"other", "memoryNearlyFull",
+       std::format(
+           "Data that is never evicted takes {} % of the limit of {} bytes. At the limit, writes "
+           "fail and job queues can lose jobs. Delete keys, or raise it with CONFIG SET maxmemory.",
+           percent, limit)});
 }
 
 void MemoryNotices::logOverride() const {
-  const std::string flag = node::words("--max-memory of ", settings_.limits.memoryBytes, " bytes");
+  const std::string flag = std::format("--max-memory of {} bytes", settings_.limits.memoryBytes);
   if (!override_) {
     return host_.log({"other", "memoryLimitChanged", "This member's " + flag + " applies again."});
   }
-  host_.log(
-      {"other", "memoryLimitChanged",
-       node::words("The cluster's maxmemory of ", *override_, " bytes overrides this member's ",
-                   flag, ". To undo that: CONFIG SET maxmemory default.")});
+  host_.log({"other", "memoryLimitChanged",
+             std::format("The cluster's maxmemory of {} bytes overrides this member's {}. To undo "
+                         "that: CONFIG SET maxmemory default.",
+                         *override_, flag)});
   ServerSettings overridden = settings_;
   overridden.limits.memoryBytes = *override_;
   if (const auto low = checkCgroupMemory(overridden)) host_.log({"other", "cgroupMemoryLow", *low});

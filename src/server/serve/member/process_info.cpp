@@ -1,8 +1,8 @@
 #include "serve/member/process_info.h"
 
+#include <format>
 #include <string_view>
 
-#include <fmt/format.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -20,11 +20,11 @@ std::string bytesAsInRedis(std::uint64_t bytes) {
     amount /= 1024;
     ++unit;
   }
-  return fmt::format("{:.{}f}{}", amount, unit == 0 ? 0 : 2, units[unit]);
+  return std::format("{:.{}f}{}", amount, unit == 0 ? 0 : 2, units[unit]);
 }
 
 std::string cpuSeconds(const timeval& time) {
-  return fmt::format("{}.{:06}", time.tv_sec, time.tv_usec);
+  return std::format("{}.{:06}", time.tv_sec, time.tv_usec);
 }
 
 }  // namespace

@@ -1,11 +1,11 @@
 #include "serve/member/replication_logger.h"
 
 #include <algorithm>
+#include <format>
 #include <set>
 #include <utility>
 
 #include "machine/entry.h"
-#include "node/words.h"
 #include "raft/wire.h"
 #include "redis/request.h"
 #include "serve/limits.h"
@@ -91,10 +91,10 @@ class ReplicationLogger final : public StepListener {
       return true;
     }
     writeLog({replicationKind, "caughtUp",
-              node::words("Member ", server.id.value, " has caught up: it has all that member ",
-                          request->leaderId.value, " has committed, up to index ",
-                          server.commitIndex.value, ". It restarted with entries up to index ",
-                          restartedWith_->value, ".")});
+              std::format("Member {} has caught up: it has all that member {} has committed, up to "
+                          "index {}. It restarted with entries up to index {}.",
+                          server.id.value, request->leaderId.value, server.commitIndex.value,
+                          restartedWith_->value)});
     restartedWith_.reset();
     return true;
   }
@@ -152,18 +152,19 @@ class ReplicationLogger final : public StepListener {
   static void logSilence(const raft::Server& server) {
     if (!server.isLeader()) return;
     writeLog({replicationKind, "burstBegan",
-              node::words("Member ", server.id.value, " gets writes too fast to log each one. ",
-                          "It counts their entries until they pause.")});
+              std::format("Member {} gets writes too fast to log each one. It counts their entries "
+                          "until they pause.",
+                          server.id.value)});
   }
 
   void endBurst(const raft::Server& server) {
     const std::uint64_t count = std::exchange(inBurst_, 0);
     if (count <= maxLoggedWritesPerBurst || !server.isLeader()) return;
-    writeLog(
-        {replicationKind, "burstEnded",
-         node::words("Member ", server.id.value, " has appended ",
-                     text::counted(count - maxLoggedWritesPerBurst, "more entry", "more entries"),
-                     ", and has committed up to index ", server.commitIndex.value, ".")});
+    writeLog({replicationKind, "burstEnded",
+              std::format(
+                  "Member {} has appended {}, and has committed up to index {}.", server.id.value,
+                  text::counted(count - maxLoggedWritesPerBurst, "more entry", "more entries"),
+                  server.commitIndex.value)});
   }
 
   const std::shared_ptr<StepListener> next_;

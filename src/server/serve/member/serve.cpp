@@ -1,11 +1,11 @@
 // The subcommand `serve`: one member, until a signal or the member itself ends it.
 #include <algorithm>
+#include <format>
 #include <memory>
 
 #include <poll.h>
 #include <sys/resource.h>
 
-#include "node/words.h"
 #include "redis/lua/self_check.h"
 #include "redis/store.h"
 #include "runtime/address.h"
@@ -134,7 +134,6 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   member.password = settings.password.line(0);
   if (flags.maxVersion < redis::Store::machineVersion)
     member.maxVersion = MachineVersion{static_cast<std::uint32_t>(flags.maxVersion)};
-  member.setsTimeFromVersion = MachineVersion{2};
   member.fingerprint = redis::luaFingerprint();
   member.listener = makeElectionLogger();
   if (flags.logsReplication) member.listener = makeReplicationLogger(member.listener);
@@ -154,8 +153,9 @@ std::uint64_t raiseFileLimit(std::uint64_t wanted) {
       files.rlim_cur - std::min<rlim_t>(reservedDescriptors, files.rlim_cur / 2);
   if (fit >= wanted) return wanted;
   writeLog({"other", "maxClientsLowered",
-            node::words("--max-clients is ", fit, ", not ", wanted, ": this process may open only ",
-                        files.rlim_cur, " files. Raise that limit (ulimit -n).")});
+            std::format("--max-clients is {}, not {}: this process may open only {} files. Raise "
+                        "that limit (ulimit -n).",
+                        fit, wanted, files.rlim_cur)});
   return fit;
 }
 
@@ -165,9 +165,10 @@ bool checkRoomForScripts() {
   const bool isLimited = ::getrlimit(RLIMIT_AS, &space) == 0 && space.rlim_cur < scriptAddressBytes;
   if (!isLimited && redis::luaFingerprint() != 0) return true;
   writeLog({"other", "scriptsUnavailable",
-            node::words("This member refuses scripts: they need ", scriptAddressBytes >> 30,
-                        " GiB of address space. A script that another member accepts would stop ",
-                        "it. Raise that limit (ulimit -v), or give all members --no-scripts.")});
+            std::format("This member refuses scripts: they need {} GiB of address space. A script "
+                        "that another member accepts would stop it. Raise that limit (ulimit -v), "
+                        "or give all members --no-scripts.",
+                        scriptAddressBytes >> 30)});
   return false;
 }
 
@@ -214,8 +215,8 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
     writeLog({"start", "listeningHttp", "Listening for HTTP at " + settings.http + "."});
   }
   writeLog({"start", listeningEvent,
-            node::words("Listening for clients at ", settings.listen, ". The data is in ",
-                        member.data, ".")});
+            std::format("Listening for clients at {}. The data is in {}.", settings.listen,
+                        member.data)});
   tellSupervisorOfStart();  // without a quorum, which may need the start of the next member
   constexpr int pollMilliseconds = 100;
   while (!isStopRequested()) {

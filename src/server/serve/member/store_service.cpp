@@ -150,8 +150,6 @@ void StoreService::adjust(node::ServiceSettings& settings) {
     host_->log({.kind = "other", .event = "historyLost", .message = node::sentenceOf(loss)});
   };
   settings.secondPassword = [this] { return shared_.service.secondPassword; };
-  settings.maxVersionHasLeases = settings_.member.maxVersion >= MachineVersion{5};
-  settings.versionWithStandbys = 6;
   settings.isQuick = redis::isQuickRequest;
   settings.hasWatchers = [&service = shared_.service] {
     return service.broker.hasSubscriptions() || service.waiters->blockedCount() != 0 ||

@@ -1,9 +1,8 @@
 #include "serve/transfer/database_choice.h"
 
 #include <algorithm>
+#include <format>
 #include <ranges>
-
-#include <fmt/format.h>
 
 #include "text/text.h"
 
@@ -16,7 +15,7 @@ Result<> addToChoice(std::string_view word, DatabaseChoice& choice) {
   const auto to = colon == std::string_view::npos ? from : text::parseCount(word.substr(colon + 1));
   if (!from || !to || std::max(*from, *to) >= redis::databaseCount) {
     return notDone(
-        fmt::format("{} names no database: expected numbers from 0 to {}, such as 1 or 1:9",
+        std::format("{} names no database: expected numbers from 0 to {}, such as 1 or 1:9",
                     text::quoted(word), redis::databaseCount - 1));
   }
   const auto target = static_cast<redis::DatabaseIndex>(*to);

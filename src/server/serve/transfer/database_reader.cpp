@@ -3,12 +3,11 @@
 #include "serve/transfer/database_reader.h"
 
 #include <algorithm>
+#include <format>
 #include <memory>
 #include <optional>
 #include <utility>
 #include <vector>
-
-#include <fmt/format.h>
 
 #include "serve/transfer/failure.h"
 #include "serve/transfer/limits.h"
@@ -139,7 +138,7 @@ class DatabaseReader {
     if (!reply.isError()) return false;
     const std::string code = reply.errorCode();
     if (code != "WRONGTYPE" && code != "ERR" && code != "NOGROUP" && code != "NOPERM") {
-      throw Failure(fmt::format("{} answers: \"{}\".", remote_.address(), reply.text));
+      throw Failure(std::format("{} answers: \"{}\".", remote_.address(), reply.text));
     }
     retries_.push_back({key, reply.text.substr(0, maxShownKeyBytes)});
     return true;

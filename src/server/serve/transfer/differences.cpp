@@ -2,8 +2,7 @@
 
 #include <algorithm>
 #include <array>
-
-#include <fmt/format.h>
+#include <format>
 
 #include "redis/commands/command.h"
 #include "redis/versions.h"
@@ -15,7 +14,7 @@ namespace {
 
 std::string shortList(Words names) {
   if (names.size() > maxListedNames) {
-    names[maxListedNames] = fmt::format("{} more", names.size() - maxListedNames);
+    names[maxListedNames] = std::format("{} more", names.size() - maxListedNames);
     names.resize(maxListedNames + 1);
   }
   return text::andList(names);
@@ -45,7 +44,7 @@ Words unsupportedCommands(const RemoteInfo& stats) {
         text::parseCount(value.substr(0, value.find(',')).substr(label.size())).value_or(0);
     if (calls == 0) continue;
     std::ranges::replace(name, '|', ' ');
-    found.push_back(fmt::format("{} ({})", text::quoted(name), text::counted(calls, "call")));
+    found.push_back(std::format("{} ({})", text::quoted(name), text::counted(calls, "call")));
   }
   return found;
 }
@@ -94,7 +93,7 @@ bool noteSetting(Remote& remote, const std::string& name, std::string_view remed
   if (reply.elements.size() != 2) return false;
   if (const std::string& value = reply.elements[1].text;
       !value.empty() && value != "0" && value != "noeviction") {
-    progress.note(fmt::format("Not copied: {} {}. To keep it, use {} in the new cluster.", name,
+    progress.note(std::format("Not copied: {} {}. To keep it, use {} in the new cluster.", name,
                               text::quoted(value), remedy));
   }
   return true;

@@ -1,10 +1,9 @@
 // The subcommand `export`: it writes the keys of a backup into empty databases, one by one.
+#include <format>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
-
-#include <fmt/format.h>
 
 #include "node/state/snapshot_stream.h"
 #include "redis/keyspace/snapshot.h"
@@ -43,7 +42,7 @@ class Export {
 
   void requireEmptyTarget() {
     if (choice_.empty() && before_.keys() > 0) {
-      throw Failure(fmt::format("{} has {}, so nothing was written. Name an empty server, or empty "
+      throw Failure(std::format("{} has {}, so nothing was written. Name an empty server, or empty "
                                 "databases with --databases.",
                                 remote_.address(), text::counted(before_.keys(), "key")),
                     exitBadInput);
@@ -51,7 +50,7 @@ class Export {
     for (const auto& [from, to] : choice_) {
       const std::uint64_t keys = writer_.countKeys(to);
       if (keys == 0) continue;
-      throw Failure(fmt::format("Database {} of {} has {}, so nothing was written. Name an empty "
+      throw Failure(std::format("Database {} of {} has {}, so nothing was written. Name an empty "
                                 "one, as in --databases {}:NUMBER.",
                                 to, remote_.address(), text::counted(keys, "key"), from),
                     exitBadInput);
@@ -90,7 +89,7 @@ class Export {
 
   std::string summary() const {
     std::string lines =
-        fmt::format("Wrote {} to {}.\n", text::counted(written_, "key"), remote_.address());
+        std::format("Wrote {} to {}.\n", text::counted(written_, "key"), remote_.address());
     if (expired_ > 0) {
       lines += text::counted(expired_, "more has", "more have") + " expired since the backup.\n";
     }
@@ -112,7 +111,7 @@ class Export {
           "The backup has no live keys in these databases. Check their numbers, and its time.");
     for (const auto& [from, to] : choice_) {
       if (!sources_.contains(from))
-        progress_.note(fmt::format("The backup has no live keys in database {}.", from));
+        progress_.note(std::format("The backup has no live keys in database {}.", from));
     }
   }
 

@@ -2,10 +2,9 @@
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
+#include <format>
 #include <memory>
 #include <tuple>
-
-#include <fmt/format.h>
 
 #include "redis/keyspace/dataset.h"
 #include "redis/keyspace/snapshot.h"
@@ -103,7 +102,7 @@ RemoteInfo infoOfReadyServer(Remote& remote) {
                   "master. To take its data as it is, first run `REPLICAOF NO ONE` there.");
   }
   if (!read.isError()) return info;
-  throw Failure(fmt::format("{} refuses SCAN: \"{}\".", remote.address(), read.text));
+  throw Failure(std::format("{} refuses SCAN: \"{}\".", remote.address(), read.text));
 }
 
 // The result changes when whole databases are replaced, which SCAN does not notice. A master also
@@ -128,7 +127,7 @@ class Import {
     if (users) extras_.users = *users;
     noteDifferences(remote, info, stats, users.has_value(), progress_);
     refuseServerThatEvicts(info, remote.address());
-    progress_.note(fmt::format("Reading {} from {}. The copy is exact only if nobody writes there.",
+    progress_.note(std::format("Reading {} from {}. The copy is exact only if nobody writes there.",
                                text::counted(info.keys(), "key"), remote.address()));
     if (info.field("master_link_status") == "down") {
       progress_.note("It is a replica that has lost its master, so its data may be old.");
@@ -138,8 +137,8 @@ class Import {
       if (number < redis::databaseCount) {
         readOne(remote, static_cast<redis::DatabaseIndex>(number), database);
       } else {
-        leaveOut(fmt::format("database {}, with {}", number, text::counted(database.keys, "key")),
-                 fmt::format("Raftlab has databases 0 to {}", redis::databaseCount - 1),
+        leaveOut(std::format("database {}, with {}", number, text::counted(database.keys, "key")),
+                 std::format("Raftlab has databases 0 to {}", redis::databaseCount - 1),
                  database.keys);
       }
     }
@@ -184,7 +183,7 @@ class Import {
     const auto giveUp = [&](std::string_view key, std::string_view reason) {
       if (!hasBytes(path_)) return leaveKeyOut(key, reason);
       throw Failure(
-          fmt::format("Cannot read {}: {}. To continue without it, name a new file in place of {}.",
+          std::format("Cannot read {}: {}. To continue without it, name a new file in place of {}.",
                       describeKey(number, key), reason, path_));
     };
     // A connection begins in database 0, and some hosted servers refuse SELECT.
@@ -194,7 +193,7 @@ class Import {
 
   void leaveOut(const std::string& what, std::string_view reason, std::uint64_t keys) {
     keysLeftOut_ += keys;
-    if (++named_ <= maxNamedKeys) progress_.note(fmt::format("Skipped: {}: {}.", what, reason));
+    if (++named_ <= maxNamedKeys) progress_.note(std::format("Skipped: {}: {}.", what, reason));
     if (named_ == maxNamedKeys + 1) progress_.note("Further skipped keys are only counted.");
   }
 
@@ -221,17 +220,17 @@ class Import {
 
   std::string summary(const wal::BackupHeader& header) const {
     const redis::Limits defaults;
-    std::string lines = fmt::format(
+    std::string lines = std::format(
         "Saved {} ({}): {}.\nThe data needs {} of --max-memory, {} its default of {}.\n", path_,
         formatBytes(header.fileBytes()), backupSummary(header), formatBytes(totals_.memoryBytes),
         totals_.memoryBytes > defaults.memoryBytes ? "so raise" : "which is within",
         formatBytes(defaults.memoryBytes));
     if (!extras_.users.isUnused()) {
-      lines += fmt::format("The backup has {}, so it needs store version {}.\n",
+      lines += std::format("The backup has {}, so it needs store version {}.\n",
                            text::counted(extras_.users.all().size(), "user"), header.version);
     }
     if (largestPart_ > defaults.requestBytes) {
-      lines += fmt::format(
+      lines += std::format(
           "The largest value has {}. Clients cannot write such values (--max-request).\n",
           formatBytes(largestPart_));
     }

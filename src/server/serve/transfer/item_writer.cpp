@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <optional>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "redis/commands/doubles.h"
 #include "redis/keyspace/hash_fields.h"
@@ -84,7 +83,7 @@ void ItemWriter::flush() {
 
 void ItemWriter::check(const Sent& command, const RespReply& reply) const {
   if (!reply.isError()) return;
-  throw Failure(fmt::format("{} refuses {} for the {}: \"{}\".{}", remote_.address(), command.verb,
+  throw Failure(std::format("{} refuses {} for the {}: \"{}\".{}", remote_.address(), command.verb,
                             describeKey(database_, command.key), reply.text,
                             command.verb == "HPEXPIREAT" ? " TTLs of fields need Redis 7.4." : ""));
 }
@@ -95,7 +94,7 @@ void ItemWriter::select(redis::DatabaseIndex database) {
   flush();
   remote_.send({"SELECT", std::to_string(database)});
   if (const RespReply reply = remote_.receive(); reply.isError()) {
-    throw Failure(fmt::format("{} refuses database {}, which the export needs: \"{}\".",
+    throw Failure(std::format("{} refuses database {}, which the export needs: \"{}\".",
                               remote_.address(), database, reply.text));
   }
   database_ = database;

@@ -1,9 +1,9 @@
 #include "serve/transfer/progress.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include "serve/transfer/failure.h"
@@ -27,11 +27,11 @@ void Progress::advance(std::uint64_t keys) {
   if (now - shownAt_ < (isTerminal_ ? terminalProgressInterval : logProgressInterval)) return;
   shownAt_ = now;
   const std::uint64_t total = std::max({total_, done_, std::uint64_t{1}});
-  const std::string line = fmt::format("{}: {}% ({} of {})", step_, 100 * done_ / total, done_,
+  const std::string line = std::format("{}: {}% ({} of {})", step_, 100 * done_ / total, done_,
                                        text::counted(total, "key"));
   if (!isTerminal_) return writeError(line + "\n");
   shownColumns_ = std::max(shownColumns_, line.size());
-  writeError(fmt::format("\r{:{}}", line, shownColumns_));
+  writeError(std::format("\r{:{}}", line, shownColumns_));
 }
 
 void Progress::note(std::string_view sentence) {
@@ -49,7 +49,7 @@ std::string describeKey(std::uint64_t database, std::string_view key) {
   for (const char c : text::printable(key.substr(0, maxShownKeyBytes))) {
     name += c == '\n' ? "\\x0a" : std::string(1, c);
   }
-  return fmt::format("key '{}'{} in database {}", name, key.size() > maxShownKeyBytes ? "..." : "",
+  return std::format("key '{}'{} in database {}", name, key.size() > maxShownKeyBytes ? "..." : "",
                      database);
 }
 

@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <charconv>
+#include <format>
 #include <optional>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "redis/protocol/words.h"
 #include "runtime/address.h"
@@ -147,7 +146,7 @@ std::vector<Flag> Arguments::flags() {
 
 void Arguments::checkOperands(std::size_t placeOfUrl, std::string_view usage) const {
   if (operands.size() == 2 && !operands[1 - placeOfUrl].contains("://")) return;
-  refuseInput(fmt::format("expected two arguments, in this order: {}", usage));
+  refuseInput(std::format("expected two arguments, in this order: {}", usage));
 }
 
 std::uint64_t RemoteInfo::keys() const {
@@ -207,7 +206,7 @@ RespReply Remote::call(const Words& command) {
   send(command);
   RespReply reply = receive();
   if (!reply.isError()) return reply;
-  throw Failure(fmt::format("{} refuses {}: \"{}\".", address_, command[0], reply.text));
+  throw Failure(std::format("{} refuses {}: \"{}\".", address_, command[0], reply.text));
 }
 
 void throwUnexpectedReply() { throw Failure("The server has sent an unexpected reply."); }

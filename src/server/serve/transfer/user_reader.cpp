@@ -1,10 +1,9 @@
 #include "serve/transfer/user_reader.h"
 
 #include <algorithm>
+#include <format>
 #include <ranges>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "serve/transfer/limits.h"
 #include "text/text.h"
@@ -36,7 +35,7 @@ std::string addUser(redis::acl::Users& users, std::string_view name, redis::Args
     return "The source shows no password for it. Give it one, or import as the default user";
   }
   if (users.set(name, std::move(*rules))) return {};
-  return fmt::format("A cluster has at most {} users", users.all().size());
+  return std::format("A cluster has at most {} users", users.all().size());
 }
 
 void noteLimitsOfDefault(redis::Args words, Progress& progress) {
@@ -45,7 +44,7 @@ void noteLimitsOfDefault(redis::Args words, Progress& progress) {
     return word.starts_with('-') || word.starts_with("db=") || word.starts_with("reset");
   };
   if (has("on") && has("~*") && has("+@all") && std::ranges::none_of(words, limits)) return;
-  progress.note(fmt::format(
+  progress.note(std::format(
       "Not copied: the source {}. In the new cluster it may run everything, even FLUSHALL. "
       "Start the members with --password-file and --admin-password-file, give each client a named "
       "user, and run `ACL SETUSER default off` as the admin (docs/server/users.md).",
@@ -78,7 +77,7 @@ std::optional<redis::acl::Users> readUsers(Remote& remote, bool copies, Progress
     const std::string reason = addUser(users, words[1], redis::Args(words).subspan(2));
     if (reason.empty()) continue;
     if (++leftOut > maxListedNames) continue;
-    progress.note(fmt::format("Not copied: user {}. {}.", text::quoted(words[1]), reason));
+    progress.note(std::format("Not copied: user {}. {}.", text::quoted(words[1]), reason));
   }
   if (leftOut > maxListedNames) {
     progress.note("Not copied: " + text::counted(leftOut - maxListedNames, "more user") + ".");

@@ -1,6 +1,6 @@
 #include "torment/messaging/call.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "torment/history.h"
 #include "torment/testbed.h"
@@ -11,7 +11,7 @@ std::string whereAndWhen(const Call& call) {
   const char* const outcome = call.outcome == linear::Outcome::Unknown   ? ", unknown"
                               : call.outcome == linear::Outcome::NotDone ? ", not done"
                                                                          : "";
-  return fmt::format("at {} ({} to {}{})", letterOf(call.server), secondsOf(call.begin),
+  return std::format("at {} ({} to {}{})", letterOf(call.server), secondsOf(call.begin),
                      secondsOf(call.end), outcome);
 }
 

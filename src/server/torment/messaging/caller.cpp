@@ -1,8 +1,7 @@
 #include "torment/messaging/caller.h"
 
+#include <format>
 #include <fstream>
-
-#include <fmt/format.h>
 
 #include "text/text.h"
 #include "torment/clients.h"
@@ -13,7 +12,7 @@ namespace raft::torment {
 void MessagingEnvironment::fail(const std::string& mistake, const std::string& file,
                                 const std::string& history) const {
   const bool isSaved = static_cast<bool>(std::ofstream(folder / file) << history << std::flush);
-  run.fail(isSaved ? fmt::format("{} All calls are in {}.", mistake, file) : mistake);
+  run.fail(isSaved ? std::format("{} All calls are in {}.", mistake, file) : mistake);
 }
 
 bool Caller::connect() {
@@ -65,7 +64,7 @@ void Caller::awaitEndOfBlocking(const std::string& command, Duration begin) {
     if (silence > maxSilence) return;
     if (silence > replyTimeout && callServer(env_.testbed, server_, {"DEL", "none"})) ++writes;
   }
-  env_.run.fail(fmt::format(
+  env_.run.fail(std::format(
       "A client of {} hangs: its {} at {} has no reply at {}. Its connection is open, and its "
       "member has acknowledged {} later writes.",
       letterOf(server_), command, secondsOf(begin), secondsOf(env_.run.now()), maxLaterWrites));
@@ -98,7 +97,7 @@ bool Caller::expect(bool fits, const std::string& command, const serve::RespRepl
   std::string words = reply.text;
   for (const serve::RespReply& each : reply.elements)
     words += (words.empty() ? "" : " ") + each.text;
-  env_.run.fail(fmt::format("A client of {} got an unexpected reply to {} at {}: {}",
+  env_.run.fail(std::format("A client of {} got an unexpected reply to {} at {}: {}",
                             letterOf(server_), command, secondsOf(env_.run.now()),
                             text::quoted(words)));
   return false;

@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <atomic>
+#include <format>
 #include <mutex>
 #include <thread>
-
-#include <fmt/format.h>
 
 #include "raft/random.h"
 #include "torment/messaging/message_judge.h"
@@ -44,7 +43,7 @@ class Round {
   Round(const MessagingEnvironment& environment, std::uint64_t seed, std::uint64_t number)
       : env_(environment),
         seed_(hashWith(seed, number)),
-        prefix_(fmt::format("news:{}:", number)),
+        prefix_(std::format("news:{}:", number)),
         channels_{prefix_ + "x", prefix_ + "y"} {}
 
   MessageHistory run() {
@@ -62,7 +61,7 @@ class Round {
 
  private:
   Message newMessage(std::size_t server, const std::string& channel) {
-    return {channel, fmt::format("{}-{}", letterOf(server), ++messages_)};
+    return {channel, std::format("{}-{}", letterOf(server), ++messages_)};
   }
 
   void publishAgainAndAgain(std::size_t server) {
@@ -163,7 +162,7 @@ class Round {
       }
     }
     if (!call.isDone()) return;
-    env_.run.fail(fmt::format("The subscription {} is open, but never got {} on {}, published {}.",
+    env_.run.fail(std::format("The subscription {} is open, but never got {} on {}, published {}.",
                               whereAndWhen(subscription.call), last.text, last.channel,
                               whereAndWhen(call)));
   }

@@ -1,9 +1,8 @@
 #include "torment/messaging/message_judge.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
-
-#include <fmt/format.h>
 
 #include "text/text.h"
 #include "torment/history.h"
@@ -66,12 +65,12 @@ class Judge {
 
  private:
   static std::string about(const Stream& stream, const std::string& mistake) {
-    return fmt::format("The subscription {} {}", whereAndWhen(stream.subscription->call), mistake);
+    return std::format("The subscription {} {}", whereAndWhen(stream.subscription->call), mistake);
   }
 
   std::string nameOf(MessageId id) const {
     const Sent& sent = sent_[id];
-    return fmt::format("{} on {}, published {}", sent.message->text, sent.message->channel,
+    return std::format("{} on {}, published {}", sent.message->text, sent.message->channel,
                        whereAndWhen(sent.publication->call));
   }
 
@@ -85,13 +84,13 @@ class Judge {
     for (const auto& [message, time] : subscription.receipts) {
       const auto found = ids_.find(message.text);
       if (found == ids_.end() || *sent_[found->second].message != message) {
-        return fmt::format("got {} on {} at {}, which nobody published.",
+        return std::format("got {} on {} at {}, which nobody published.",
                            text::quoted(message.text), text::quoted(message.channel),
                            secondsOf(time));
       }
       const MessageId id = found->second;
       if (const char* const why = whyNotDue(stream, id)) {
-        return fmt::format("got {}, at {}, although {}.", nameOf(id), secondsOf(time), why);
+        return std::format("got {}, at {}, although {}.", nameOf(id), secondsOf(time), why);
       }
       stream.places[id] = stream.ids.size();
       stream.ids.push_back(id);
@@ -114,11 +113,11 @@ class Judge {
     MessageId latest = stream.ids.front();  // so far, by the beginning of its call
     for (const MessageId id : stream.ids) {
       if (sent_[id].happenedBy < stream.subscription->call.begin) {
-        return fmt::format("got {}, although it began after another had got that at {}.",
+        return std::format("got {}, although it began after another had got that at {}.",
                            nameOf(id), secondsOf(sent_[id].happenedBy));
       }
       if (sent_[id].happenedBy < sent_[latest].begin()) {
-        return fmt::format("is out of order: it got {}, before {}, which had happened by {}.",
+        return std::format("is out of order: it got {}, before {}, which had happened by {}.",
                            nameOf(latest), nameOf(id), secondsOf(sent_[id].happenedBy));
       }
       if (sent_[id].begin() > sent_[latest].begin()) latest = id;
@@ -127,7 +126,7 @@ class Judge {
   }
 
   std::string gapBefore(const Stream& stream, MessageId missing, MessageId later) const {
-    return fmt::format("has a gap: it never got {}, but at {} it got the later {}.",
+    return std::format("has a gap: it never got {}, but at {} it got the later {}.",
                        nameOf(missing), timeOf(stream, later), nameOf(later));
   }
 
@@ -159,7 +158,7 @@ class Judge {
       const bool lacksNext = rank + 1 < due.size() && place + 1 < stream.ids.size() &&
                              stream.ids[place + 1] != due[rank + 1];
       if (lacksPrevious || lacksNext) {
-        return fmt::format("got {}, at {}, but not {} just {} it, which the same call published.",
+        return std::format("got {}, at {}, but not {} just {} it, which the same call published.",
                            nameOf(id), timeOf(stream, id),
                            sent_[due[lacksPrevious ? rank - 1 : rank + 1]].message->text,
                            lacksPrevious ? "before" : "after");
@@ -179,11 +178,11 @@ class Judge {
         continue;
       }
       if (skipped) {
-        return fmt::format("{} That is their order for the subscription {}.",
+        return std::format("{} That is their order for the subscription {}.",
                            gapBefore(stream, *skipped, id), whereAndWhen(other.subscription->call));
       }
       if (previous && stream.places[id] < stream.places[*previous]) {
-        return fmt::format("got {}, before {}. The subscription {} got them the other way round.",
+        return std::format("got {}, before {}. The subscription {} got them the other way round.",
                            nameOf(id), nameOf(*previous), whereAndWhen(other.subscription->call));
       }
       previous = id;
@@ -213,13 +212,13 @@ std::string linesOf(const MessageHistory& history) {
     std::vector<std::string> messages(publication.messages.size());
     std::ranges::transform(publication.messages, messages.begin(), wordsOf);
     lines +=
-        fmt::format("publish {}: {}\n", whereAndWhen(publication.call), text::andList(messages));
+        std::format("publish {}: {}\n", whereAndWhen(publication.call), text::andList(messages));
   }
   for (const Subscription& subscription : history.subscriptions) {
-    lines += fmt::format("subscription {}: {}\n", whereAndWhen(subscription.call),
+    lines += std::format("subscription {}: {}\n", whereAndWhen(subscription.call),
                          text::andList(subscription.channels));
     for (const auto& [message, time] : subscription.receipts) {
-      lines += fmt::format("  {}: {}\n", secondsOf(time), wordsOf(message));
+      lines += std::format("  {}: {}\n", secondsOf(time), wordsOf(message));
     }
   }
   return lines;

@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <atomic>
+#include <format>
 #include <mutex>
 #include <thread>
-
-#include <fmt/format.h>
 
 #include "raft/random.h"
 #include "text/text.h"
@@ -60,7 +59,7 @@ class Round {
       : env_(environment),
         seed_(hashWith(seed, number)),
         style_(styleOf(number)),
-        key_(fmt::format("queue:{}", number + 1)),
+        key_(std::format("queue:{}", number + 1)),
         secondKey_(key_ + ":moved"),
         history_{.name = key_, .isReliable = style_.isReliable} {}
 
@@ -108,7 +107,7 @@ class Round {
     const std::string command = style_.pushesLeft ? "LPUSH" : "RPUSH";
     for (std::uint64_t count = 0; pause(random, maxProducerPause);) {
       if (!caller.connect()) continue;
-      const std::string job = fmt::format("{}-{}", letterOf(server), ++count);
+      const std::string job = std::format("{}-{}", letterOf(server), ++count);
       const auto [call, reply] = caller.call({{command, key_, job}});
       caller.expect(!call.isDone() || reply.kind == Kind::Integer, command, reply);
       env_.stats.record("pushes", call.outcome, call.begin);
@@ -136,7 +135,7 @@ class Round {
   }
 
   Words popCommand(Duration timeout) const {
-    const std::string seconds = fmt::format("{}", std::chrono::duration<double>(timeout).count());
+    const std::string seconds = std::format("{:g}", std::chrono::duration<double>(timeout).count());
     if (!style_.isReliable) return {style_.pushesLeft ? "BRPOP" : "BLPOP", key_, seconds};
     return {"BLMOVE", key_, secondKey_, style_.pushesLeft ? "RIGHT" : "LEFT", "LEFT", seconds};
   }

@@ -1,10 +1,9 @@
 #include "torment/messaging/queue_judge.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "text/text.h"
 
@@ -66,7 +65,7 @@ class Judge {
     if (!mistake) mistake = checkRemovals();
     if (!mistake) mistake = checkLosses();
     if (!mistake) mistake = checkOrder();
-    if (mistake) return {fmt::format("In {}, {}", history_.name, *mistake)};
+    if (mistake) return {std::format("In {}, {}", history_.name, *mistake)};
     QueueVerdict verdict;
     for (const auto& [name, job] : jobs_) {
       verdict.delivered += job.taker != nullptr && !isFinalRead(*job.taker) ? 1 : 0;
@@ -85,10 +84,10 @@ class Judge {
   Mistake checkPushed(const std::string& name, const std::string& finder) const {
     const auto job = jobs_.find(name);
     if (job == jobs_.end()) {
-      return fmt::format("{} got {}, which nobody pushed.", finder, text::quoted(name));
+      return std::format("{} got {}, which nobody pushed.", finder, text::quoted(name));
     }
     if (job->second.push->call.outcome != Outcome::NotDone) return std::nullopt;
-    return fmt::format("{} got the job {}, although its push {} was refused.", finder, name,
+    return std::format("{} got the job {}, although its push {} was refused.", finder, name,
                        whereAndWhen(job->second.push->call));
   }
 
@@ -97,7 +96,7 @@ class Judge {
       if (!pop.job) continue;
       if (Mistake mistake = checkPushed(*pop.job, nameOf(pop))) return mistake;
       if (const Pop* const other = std::exchange(jobs_[*pop.job].taker, &pop)) {
-        return fmt::format("the job {} is duplicated: {} got it, and so did {}.", *pop.job,
+        return std::format("the job {} is duplicated: {} got it, and so did {}.", *pop.job,
                            nameOf(*other), nameOf(pop));
       }
     }
@@ -110,7 +109,7 @@ class Judge {
       Job& job = jobs_[name];
       const bool isWaiting = job.taker != nullptr && isFinalRead(*job.taker);
       if (std::exchange(job.isInSecondList, true) || isWaiting) {
-        return fmt::format("the job {} is duplicated: {} has it twice.", name, finalRead());
+        return std::format("the job {} is duplicated: {} has it twice.", name, finalRead());
       }
     }
     return std::nullopt;
@@ -122,14 +121,14 @@ class Judge {
       if (!pop.job) continue;
       const bool isThere = jobs_.at(*pop.job).isInSecondList;
       const Outcome outcome = pop.removal.outcome;
-      const std::string begin = fmt::format("{} moved the job {}. Its LREM {}", nameOf(pop),
+      const std::string begin = std::format("{} moved the job {}. Its LREM {}", nameOf(pop),
                                             *pop.job, whereAndWhen(pop.removal));
       if (outcome == Outcome::Mismatch) return begin + " did not find it exactly once.";
       if (outcome == Outcome::Ok && isThere) {
-        return fmt::format("{} removed it, but {} has it.", begin, finalRead());
+        return std::format("{} removed it, but {} has it.", begin, finalRead());
       }
       if (outcome == Outcome::NotDone && !isThere) {
-        return fmt::format("{} was refused, but {} lacks it.", begin, finalRead());
+        return std::format("{} was refused, but {} lacks it.", begin, finalRead());
       }
     }
     return std::nullopt;
@@ -144,7 +143,7 @@ class Judge {
   }
 
   static std::string lossOf(const Push& push) {
-    return fmt::format("the job {} is lost: its push {} was acknowledged", push.job,
+    return std::format("the job {} is lost: its push {} was acknowledged", push.job,
                        whereAndWhen(push.call));
   }
 
@@ -157,7 +156,7 @@ class Judge {
     for (const Push& push : history_.pushes) {
       if (!push.call.isDone() || !jobs_.at(push.job).isMissing()) continue;
       absences.push_back({&push, history_.finalRead.end,
-                          fmt::format("{}, no consumer got it, and {} lacks it.{}", lossOf(push),
+                          std::format("{}, no consumer got it, and {} lacks it.{}", lossOf(push),
                                       finalRead(), excuse)});
     }
     return firstUnexplained(std::move(absences), std::move(pops));
@@ -201,11 +200,11 @@ class Judge {
     const Push& push = *job.push;
     std::string evidence = nameOf(passer) + " timed out";
     if (passer.job) {
-      evidence = fmt::format("{} got {}, which was pushed later, {}", nameOf(passer), *passer.job,
+      evidence = std::format("{} got {}, which was pushed later, {}", nameOf(passer), *passer.job,
                              whereAndWhen(jobs_.at(*passer.job).push->call));
     }
-    if (job.taker == nullptr) return fmt::format("{}, but {}.", lossOf(push), evidence);
-    return fmt::format(
+    if (job.taker == nullptr) return std::format("{}, but {}.", lossOf(push), evidence);
+    return std::format(
         "the job {} {}: its push {} was acknowledged, but {}. Only then did {} get it.", push.job,
         passer.job ? "is out of order" : "lay there while a consumer waited",
         whereAndWhen(push.call), evidence, nameOf(*job.taker));
@@ -222,7 +221,7 @@ class Judge {
     if (job.taker == nullptr && job.isInSecondList) {
       return Absence{
           job.push, isPassed ? first->pop->call.end : history_.finalRead.end,
-          fmt::format("the job {} went to no consumer, but {} has it in the second list.",
+          std::format("the job {} went to no consumer, but {} has it in the second list.",
                       job.push->job, finalRead())};
     }
     if (!isPassed) return absenceAtEnd(job);
@@ -239,7 +238,7 @@ class Judge {
       const Call& call = later.push->call;
       if (later.taker != nullptr || !call.isDone() || call.begin <= push.call.end) continue;
       return Absence{&push, history_.finalRead.end,
-                     fmt::format("the job {} has left the queue, but {} still has the earlier {}.",
+                     std::format("the job {} has left the queue, but {} still has the earlier {}.",
                                  name, finalRead(), push.job)};
     }
     return std::nullopt;
@@ -280,7 +279,7 @@ QueueVerdict judgeQueue(const QueueHistory& history) { return queue_judge::Judge
 std::string linesOf(const QueueHistory& history) {
   std::multimap<Duration, std::string> byTime;
   const auto add = [&](const char* what, const Call& call, const std::string& rest) {
-    byTime.emplace(call.begin, fmt::format("{} {}{}\n", what, whereAndWhen(call), rest));
+    byTime.emplace(call.begin, std::format("{} {}{}\n", what, whereAndWhen(call), rest));
   };
   for (const Push& push : history.pushes) add("push", push.call, ": " + push.job);
   for (const Pop& pop : history.pops) {
@@ -289,7 +288,7 @@ std::string linesOf(const QueueHistory& history) {
     if (history.isReliable && pop.job) add("LREM", pop.removal, result);
   }
   add("final read", history.finalRead,
-      text::printable(fmt::format(": waiting are [{}], moved are [{}]",
+      text::printable(std::format(": waiting are [{}], moved are [{}]",
                                   text::andList(history.waiting), text::andList(history.moved))));
   std::string lines;
   for (const auto& [time, line] : byTime) lines += line;
