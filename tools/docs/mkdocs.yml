@@ -114,9 +114,3 @@ nav:
       - specification.md
       - generated/paper-map.md
       - generated/mutants.md
-      - Addresses that earlier releases cite:
-          - server.md
-          - operating.md
-          - moving.md
-          - torment.md
-          - data-folder.md

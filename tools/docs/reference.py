@@ -229,8 +229,8 @@ def errors() -> Blocks:
 
 def api() -> Blocks:
     yield "# C++ API"
-    yield ("These headers are installed below `raftlab/`, and their comments state the contracts. "
-           "Begin with "
+    yield ("These headers are installed below `raftlab/`, and their comments describe them. Only "
+           "what the written pages show is [promised to stay](../upgrading.md). Begin with "
            "[`runtime/replica.h`](../../src/library/runtime/replica.h) for "
            "[the runtime](../runtime.md), "
            "or with [`raft/server.h`](../../src/core/raft/server.h) to "
@@ -253,7 +253,7 @@ def contents() -> Blocks:
     yield "# Contents"
     yield "A guide leads through one task. The reference has the details."
     navigation = (ROOT / "tools/docs/mkdocs.yml").read_text("utf-8")
-    navigation = navigation[navigation.index("  - Guides:"):navigation.index("- Addresses that")]
+    navigation = navigation[navigation.index("  - Guides:"):]
     for indent, heading, below in re.findall(r"( +)- (.*):\n((?:.*\.md.*\n)*)", navigation):
         yield f"{'##' if len(indent) == 2 else '###'} {heading}"
         if below:
