@@ -28,10 +28,11 @@ wrap_clang() {
   cat >"$folder/clang++-22" <<'END'
 #!/bin/sh
 # With the C++ library of the g++ beside it, except for another target, such as WebAssembly.
+# clang also takes that GCC's linker, which needs the sysroot to find the system's libraries.
 gcc=$(dirname "$("${0%/*}/g++" -print-libgcc-file-name)")
 case " $* " in *" --target="*) exec clang-22 --driver-mode=g++ "$@" ;; esac
 exec clang-22 --driver-mode=g++ --start-no-unused-arguments --gcc-install-dir="$gcc" \
-  -Xlinker -rpath="$gcc" --end-no-unused-arguments "$@"
+  --sysroot=/ -Xlinker -rpath="$gcc" --end-no-unused-arguments "$@"
 END
   chmod +x "$folder/clang++-22"
 }
