@@ -54,9 +54,10 @@ TEST_F(Members, EarlierCopiesYieldToALaterTermAlthoughItsTimeWasSetBack) {
   ASSERT_TRUE(cluster.await(leader().setTime(5s)));
   ASSERT_TRUE(cluster.await(leader().transfer({}, 5s)));
   ASSERT_TRUE(write(latest, "latest"));
+  // The originals go first, or they could commit an entry that no starting member has.
+  for (const int original : {0, 1}) cluster.members[original].crash(Crash::Kill);
   latest.stop();
   ASSERT_TRUE(stops(latest));
-  for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
   ASSERT_TRUE(first.start() && second.start() && latest.start());
   EXPECT_EQ(read(latest), "latest");
 }

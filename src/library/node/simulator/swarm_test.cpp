@@ -46,6 +46,7 @@ TEST(Seeded, RunsContainEachKindOfPacketAlarmAndFile) {
   Checklist list;
   list.lacking.erase("certificateInvalid");  // the runtime raises it
   list.lacking.erase("stateNotFresh");       // founders with different data have no single history
+  list.lacking.erase(packetName(Packet(StandbyRefusal{}).index()));  // only 0.17.0 sends it
   // The runtime and the server write the first three. Only recovery_checks.cpp makes the last, in
   // a copy that never starts.
   using enum FileKind;

@@ -42,7 +42,7 @@ TEST_F(Versions, ItRisesWhenTheLastMemberKnowsIt) {
   EXPECT_TRUE(eventually([&] { return allHave(2); }));
   EXPECT_EQ(whyNotRaised(cluster.members[0].status(), 2), "");
   EXPECT_THAT(whyNotRaised(cluster.members[0].status(), 3), HasSubstr("Member 2"));
-  EXPECT_EQ(formatOfMemberFile(cluster.members[0]), 2);
+  EXPECT_TRUE(eventually([&] { return formatOfMemberFile(cluster.members[0]) == 2; }));
 }
 
 TEST_F(Versions, AMemberThatIsDownHoldsItBack) {

@@ -33,7 +33,7 @@ export function timeOf(time) {
   return isToday ? ofDay : `${time.toLocaleDateString()} ${ofDay}`;
 }
 
-/** A member of an earlier release answers, but does not tell its role. @param {Member} member */
+/** A member may answer before it has told its role. @param {Member} member */
 export function roleOf({ answers, role, voter, diverged, standby }) {
   if (diverged) return "wrong";
   if (!answers) return "no answer";
