@@ -20,7 +20,7 @@ except ImportError:
     print("needs the Python module jsonschema (Debian: python3-jsonschema)")
     sys.exit(77)
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 SCHEMA = json.loads((ROOT / "docs/trace.schema.json").read_text(encoding="utf-8"))
 KINDS = {its["properties"]["kind"]["const"]: its for its in SCHEMA["oneOf"]}
 LINES_OF_A_KIND = 20  # are looked at in each scenario: runs repeat themselves, and it takes time
