@@ -8,7 +8,7 @@ PARTS: dict[str, tuple[str, ...]] = {
     "server": ("library", "core"),
 }
 
-BELOW_SCENARIO = ("sim", "properties", "check", "linear", "explain", "trace", "kv", "raft")
+BELOW_SCENARIO = ("sim", "properties", "check", "linear", "explain", "trace", "text", "kv", "raft")
 # Each floor, and the floors below it along the lines of the tower.
 BELOW: dict[str, tuple[str, ...]] = {
     "raft": (),
@@ -33,15 +33,14 @@ BELOW: dict[str, tuple[str, ...]] = {
     "check": ("linear", "text"),
     "scenario": BELOW_SCENARIO,
     **dict.fromkeys(("hunt", "explore", "measure", "page"), ("scenario", *BELOW_SCENARIO)),
-    "autograder": ("page", "hunt", "scenario", *BELOW_SCENARIO, "text", "posix"),
-    "cli": ("autograder", "page", "hunt", "explore", "measure", "scenario", *BELOW_SCENARIO,
-            "text"),
+    "autograder": ("page", "hunt", "scenario", *BELOW_SCENARIO, "posix"),
+    "cli": ("autograder", "page", "hunt", "explore", "measure", "scenario", *BELOW_SCENARIO),
     "lab": ("page", "measure", "scenario", *BELOW_SCENARIO),
 }
 # What the tests of a floor may use besides.
 BELOW_TESTS: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("node", "runtime"), ("properties", "linear", "trace", "text")),
-    "redis": ("hunt", *BELOW["hunt"], "text"),
+    "redis": ("hunt", *BELOW["hunt"]),
 }
 # The rooms of a floor, each with those that it may use. Beside them stands what uses libraries.
 ROOMS: dict[str, tuple[str, ...]] = {

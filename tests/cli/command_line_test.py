@@ -35,7 +35,7 @@ class Quantities(Cli):
     def test_a_size_has_the_units_of_the_server(self):
         path = self.file("busy.yaml", "clients: 1\nuntil: 1 s\n")
         for text, size in (("1.5kB", 1500), ("1.5 KiB", 1536), ("2k", 2000), ("2Ki", 2048),
-                           ("900", 900), ("0x2kB", 2000)):
+                           ("900", 900)):
             self.refused(run("run", path, "-q", "--max-memory", text), f"limit is {size} bytes")
 
 

@@ -7,6 +7,7 @@
 #include <type_traits>
 
 #include "raft/fields.h"
+#include "text/text.h"
 #include "trace/phrase.h"
 
 namespace raft::trace {
@@ -62,7 +63,7 @@ class JsonObject {
     } else if constexpr (std::is_enum_v<T>) {
       append(nameOf(value));
     } else if constexpr (std::convertible_to<const T&, std::string_view>) {
-      appendJsonString(out_, value);
+      text::appendJsonString(out_, value);
     } else if constexpr (requires { value.begin(); }) {
       out_ += '[';
       for (const auto& each : value) {

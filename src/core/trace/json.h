@@ -14,8 +14,6 @@ namespace raft::trace {
 // otherwise in "commandHex".
 void appendJson(std::string& out, const Fact& fact, const Names& names);
 
-using text::appendJsonString;
-
 class JsonLines : public FactSink {
  public:
   // Appends a line for each fact to `out`. The caller may empty it between calls.

@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "text/text.h"
 #include "trace/sentence.h"
 
 namespace raft::trace::json_test {
@@ -256,7 +257,7 @@ TEST(Json, IsOneObjectAFact) {
 
 TEST(Json, EscapesWhatIsNotText) {
   std::string out;
-  appendJsonString(out, "\"\\\n\x7f\xc3\xa4\xff\xed\xa0\x80");
+  text::appendJsonString(out, "\"\\\n\x7f\xc3\xa4\xff\xed\xa0\x80");
   EXPECT_EQ(out, "\"\\\"\\\\\\n\\u007f\xc3\xa4\\ufffd\\ufffd\\ufffd\\ufffd\"");
 }
 

@@ -16,7 +16,7 @@ std::string Names::of(std::optional<ServerId> server) const {
 std::string Names::of(const ServerSet& servers) const {
   std::vector<std::string> parts;
   for (ServerId server : servers) parts.push_back(of(server));
-  return parts.empty() ? "nobody" : joined(parts);
+  return parts.empty() ? "nobody" : text::andList(parts);
 }
 
 std::string text(std::uint64_t number) { return std::to_string(number); }
@@ -63,7 +63,7 @@ std::string entriesInFull(Index first, const Entries& entries, std::uint32_t mos
     parts.push_back(entryText(first + i, entries[i].term) + " (" + entryMeaning(entries[i]) + ")");
   }
   if (shown < entries.size()) parts.push_back(text(entries.size() - shown) + " more");
-  return joined(parts);
+  return text::andList(parts);
 }
 
 std::string logText(const Log& log, std::uint32_t most) {

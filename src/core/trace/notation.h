@@ -38,8 +38,6 @@ std::string decimal(std::uint64_t value, std::uint64_t one);
 std::string text(Duration time);
 std::string text(Time time);                    // since the origin
 std::string percent(std::uint64_t perMillion);  // "1.5 %"
-// "A", "A and B", "A, B and C".
-inline std::string joined(const std::vector<std::string>& parts) { return text::andList(parts); }
 using text::columns;
 using text::counted;
 

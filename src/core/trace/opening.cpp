@@ -56,7 +56,7 @@ std::string Opening::summary(const std::vector<Lane>& lanes, const Names& names)
     if (lanes[i].shown != Lane::Shown::Leader) continue;
     leaders.push_back(say("% leads term %", ServerId(i + 1), lanes[i].term));
   }
-  return (leaders.empty() ? "There is no leader yet" : "By now, " + joined(leaders)) + ". " +
+  return (leaders.empty() ? "There is no leader yet" : "By now, " + text::andList(leaders)) + ". " +
          logs(names) + ".";
 }
 
@@ -77,7 +77,7 @@ std::string Opening::logs(const Names& names) const {
     each.push_back(
         say("%'s log %", server, end.index == Index{0} ? "is empty" : "ends in " + end.entry));
   }
-  return joined(each) + committed;
+  return text::andList(each) + committed;
 }
 
 }  // namespace raft::trace

@@ -117,7 +117,7 @@ class Story : public FactSink {
   void write(Line& line);
   void tellQuiet();
   Lane& lane(ServerId server);
-  // story_merge.cpp
+  // These merge lines that say nearly the same.
   void hold(Line line);
   bool mergeVotes(Line& line);
   bool mergeListed(const Line& line);

@@ -296,7 +296,8 @@ std::string Telling::clausesOf() const {
     const std::string they = before.empty() ? "They" : "they";
     const std::string subject = many && !isFirst ? they : its.names->of(who);
     out += std::string(isFirst ? "" : " ").append(before) +
-           (who.empty() ? joined(verbs) : withSubject(subject, joined(verbs))) + end + ".";
+           (who.empty() ? text::andList(verbs) : withSubject(subject, text::andList(verbs))) + end +
+           ".";
   }
   return all.empty() ? "" : out;
 }

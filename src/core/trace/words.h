@@ -1,6 +1,5 @@
 // The words for each kind of fact. Internal to trace/.
 #pragma once
-#include <span>
 #include <string_view>
 
 #include "trace/fact.h"
@@ -26,7 +25,6 @@ template <class Kind>
 consteval Row is(std::string_view deed, std::string_view reason = {}) {
   return {{deed, reason}, placeOf<Kind, What::Kinds>};
 }
-std::span<const Row> rowsOfTheWorld();  // words_world.cpp; words.cpp has those of the protocol
 
 Phrase::Fields fieldsOf(const What& what);
 // Fills the pattern with `fields`, the fields of the fact, and the other values that texts name.

@@ -6,8 +6,8 @@
 
 #include "check/dialect.h"
 #include "check/reading.h"
-#include "check/text.h"
 #include "check/times.h"
+#include "text/text.h"
 
 namespace raft::check {
 namespace {
@@ -185,8 +185,9 @@ class CallReader {
     const std::optional<EventType> type = eventTypeOf(*form);
     if (!type) {
       const std::string word = wordOf(*form, "the type of an event: invoke, ok, fail or info");
-      unreadable(form->at, "{} is not a type of event{}", check::quoted(word),
-                 suggestion(word, {"invoke", "ok", "fail", "info"}, "invoke, ok, fail or info"));
+      unreadable(
+          form->at, "{} is not a type of event{}", text::quoted(word),
+          text::suggestion(word, {"invoke", "ok", "fail", "info"}, "invoke, ok, fail or info"));
     }
     lookAtTime(fields.read(Role::Time));
     if (type == EventType::Call) {
@@ -197,7 +198,7 @@ class CallReader {
   }
 
   void lookAtTime(const Form* time) {
-    const auto now = time ? parseCount(time->text) : std::nullopt;
+    const auto now = time ? text::parseCount(time->text) : std::nullopt;
     if (!now) return;
     if (*now < time_ && calls_.note.empty()) {
       calls_.note = std::format("{}:{}: time {} comes after {}; only the order of the lines counts",

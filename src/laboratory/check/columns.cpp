@@ -13,7 +13,7 @@
 #include <string_view>
 
 #include "check/reading.h"
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::check {
 namespace {
@@ -56,7 +56,7 @@ Likeness likenessOf(std::string_view text) {
   const bool isEvent = word == "invoke" || word == "ok" || word == "fail" || word == "info";
   if (isEvent && type.starts_with(":") && hasFunction) return Likeness::Operation;
   const bool isNear = isEvent || (type.starts_with(":") && hasFunction);
-  return isNear && parseCount(process) ? Likeness::Damaged : Likeness::None;
+  return isNear && text::parseCount(process) ? Likeness::Damaged : Likeness::None;
 }
 
 // The part of a line where an operation would be: all of it, or what follows Jepsen's logger.
@@ -79,7 +79,7 @@ bool containsOperation(std::string_view text) {
   if (!text.contains(':')) return false;
   while (!text.empty()) {
     const std::string_view from = text;
-    if (parseCount(takeColumn(text)) && likenessOf(from) == Likeness::Operation) return true;
+    if (text::parseCount(takeColumn(text)) && likenessOf(from) == Likeness::Operation) return true;
   }
   return false;
 }

@@ -4,7 +4,7 @@
 #include <format>
 #include <utility>
 
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::check {
 namespace {
@@ -111,7 +111,7 @@ const Form* Dialect::functionOfNumber(Fields& input, const Form& number) {
   static const Form names[] = {{.kind = Kind::String, .text = "get"},
                                {.kind = Kind::String, .text = "put"},
                                {.kind = Kind::String, .text = "append"}};
-  const std::uint64_t op = parseCount(number.text).value_or(3);
+  const std::uint64_t op = text::parseCount(number.text).value_or(3);
   const Form* const value = input.read(Role::Value);
   const bool hasShape = input.has(Role::Function) && input.has(Role::Key) && value &&
                         value->kind == Kind::String &&
@@ -280,7 +280,7 @@ void Dialect::noteUnread(const Field& field) {
     unreadable(field.name->at,
                "{} may tell how this operation ended, and the checker does not know it: expected "
                "the outcome as \"status\": ok, fail or unknown; rename or remove this field",
-               check::quoted(field.name->text));
+               text::quoted(field.name->text));
   }
   if (field.value->kind == Kind::Boolean) {
     doubt(field, "is not read; if it tells the outcome, write \"status\": ok, fail or unknown");
@@ -289,7 +289,7 @@ void Dialect::noteUnread(const Field& field) {
 }
 
 void Dialect::doubt(const Field& field, std::string_view consequence) {
-  const std::string sentence = std::format("{} {}", check::quoted(field.name->text), consequence);
+  const std::string sentence = std::format("{} {}", text::quoted(field.name->text), consequence);
   if (doubts_.size() >= mostNames && !doubts_.contains(sentence)) return;
   ++doubts_.try_emplace(sentence, Doubt{field.name->at.line, 0}).first->second.count;
 }
@@ -301,8 +301,8 @@ void Dialect::noteNames(const Fields& fields) {
   for (const Field& field : fields.all) {
     const std::string& name = field.name->text;
     if (!field.isRead || field.role == Role::Time || names_.size() >= mostNames) continue;
-    const bool isPlain = std::ranges::find(plain, name) != std::end(plain) &&
-                         (name != "type" || field.role == Role::Type);
+    const bool isPlain =
+        std::ranges::contains(plain, name) && (name != "type" || field.role == Role::Type);
     if (!isPlain) names_.try_emplace(name, field.role);
   }
 }
@@ -327,18 +327,19 @@ void Dialect::finish(std::vector<std::string>& notes, std::vector<std::string>& 
   std::vector<std::string> parts;
   parts.reserve(names_.size());
   for (const auto& [name, role] : names_) {
-    parts.push_back(std::format("{} as {}", check::quoted(name), nameOf(role)));
+    parts.push_back(std::format("{} as {}", text::quoted(name), nameOf(role)));
   }
-  if (!parts.empty()) notes.push_back("The checker reads " + andList(parts) + ".");
+  if (!parts.empty()) notes.push_back("The checker reads " + text::andList(parts) + ".");
   parts.clear();
-  for (const std::string& name : unread_) parts.push_back(check::quoted(name));
-  if (!parts.empty()) notes.push_back("It does not read " + orList(parts) + ".");
+  for (const std::string& name : unread_) parts.push_back(text::quoted(name));
+  if (!parts.empty()) notes.push_back("It does not read " + text::orList(parts) + ".");
   if (numbersFunctions_) {
     warnings.emplace_back(
         "The functions are numbers, read as in MIT 6.5840: 0 get, 1 put, 2 append.");
   }
   for (const auto& [sentence, where] : doubts_) {
-    const std::string more = where.count > 1 ? " and " + counted(where.count - 1, "other") : "";
+    const std::string more =
+        where.count > 1 ? " and " + text::counted(where.count - 1, "other") : "";
     warnings.push_back(std::format("Line {}{}: {}.", where.line, more, sentence));
   }
   // Go leaves out a field with omitempty if it is false.

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <cctype>
 #include <charconv>
+#include <cstdint>
 #include <format>
 #include <map>
 #include <ranges>
+#include <string_view>
 
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::check {
 
@@ -29,15 +31,15 @@ std::string Form::called() const {
   switch (kind) {
     case Kind::Nil: return "nil";
     case Kind::Boolean: return text;
-    case Kind::Number: return "the number " + check::quoted(text);
+    case Kind::Number: return "the number " + text::quoted(text);
     case Kind::Character: return "a character";
-    case Kind::String: return "the string " + check::quoted(text);
-    case Kind::Keyword: return "the keyword " + check::quoted(":" + text);
-    case Kind::Symbol: return "the symbol " + check::quoted(text);
+    case Kind::String: return "the string " + text::quoted(text);
+    case Kind::Keyword: return "the keyword " + text::quoted(":" + text);
+    case Kind::Symbol: return "the symbol " + text::quoted(text);
     case Kind::List: return "a list of " + std::to_string(items.size());
     case Kind::Map: return "a map";
     case Kind::Set: return "a set";
-    case Kind::Tagged: return "a value tagged " + check::quoted("#" + text);
+    case Kind::Tagged: return "a value tagged " + text::quoted("#" + text);
   }
   return "";
 }
@@ -137,7 +139,7 @@ std::string canonicalCharacter(const std::string& text) {
 // Gives equal values of EDN's own two tags the same text.
 void makeCanonical(std::string_view tag, std::string& text) {
   if (tag == "uuid") {
-    for (char& digit : text) digit = static_cast<char>(std::tolower(digit & 0xff));
+    text = text::lowered(text);
   } else if (const auto instant = tag == "inst" ? parseInstant(text) : std::nullopt) {
     text = textOf(*instant);
   }
@@ -328,7 +330,7 @@ class Edn {
       form.kind = Kind::Keyword;
     } else if (isDigit(token[sign ? 1 : 0])) {
       if (!canonicalNumber(token)) {
-        unreadable(form.at, "{} is not a number", check::quoted(token));
+        unreadable(form.at, "{} is not a number", text::quoted(token));
       }
       form.kind = Kind::Number;
     }
@@ -387,5 +389,29 @@ class Edn {
 void skipToForm(Bytes& bytes) { Edn(bytes).skip(0); }
 
 Form readEdn(Bytes& bytes) { return Edn(bytes).read(0); }
+
+// Characters that editors and web pages put into a file, and that nobody sees there.
+
+std::string_view oddBlankAt(std::string_view text) {
+  if (text.empty() || (text[0] & 0x80) == 0) return {};
+  const text::Character character = text::takeCharacter(text);
+  return text::nameOfOddBlank(character.code).empty() ? std::string_view() : character.bytes;
+}
+
+void refuseOddBlank(Bytes& bytes) {
+  if (bytes.peek() < 0x80) return;
+  std::string_view text = bytes.ahead(4);
+  const std::uint32_t code = text::takeCharacter(text).code;
+  if (const std::string_view name = text::nameOfOddBlank(code); !name.empty()) {
+    unreadable(bytes.at(), "{} (U+{:04X}) found here: expected a plain space or line end", name,
+               code);
+  }
+}
+
+void skipByteOrderMark(Bytes& bytes) {
+  while (bytes.peek() >= 0x80 && text::withoutByteOrderMark(bytes.ahead(3)).empty()) {
+    for (int i = 0; i < 3; ++i) bytes.take();
+  }
+}
 
 }  // namespace raft::check

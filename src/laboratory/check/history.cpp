@@ -5,7 +5,7 @@
 
 #include "check/fields.h"
 #include "check/reading.h"
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::check {
 
@@ -54,10 +54,6 @@ const std::vector<Word> functionWords = [] {
   };
 }();
 
-bool has(const ModelEntry& model, std::string_view function) {
-  return std::ranges::find(model.functions, function) != model.functions.end();
-}
-
 }  // namespace
 
 const Word* findWord(const ModelEntry* model, std::string_view spelled) {
@@ -66,7 +62,7 @@ const Word* findWord(const ModelEntry* model, std::string_view spelled) {
   if (text == "del") text = "delete";
   if (text == "compareandset" || text == "compareandswap") text = "cas";
   const bool isKnown = std::ranges::any_of(modelEntries, [&](const ModelEntry& each) {
-    return (model ? &each == model : each.byItself) && has(each, text);
+    return (model ? &each == model : each.byItself) && std::ranges::contains(each.functions, text);
   });
   return isKnown ? &*std::ranges::find(functionWords, text, &Word::text) : nullptr;
 }
@@ -74,24 +70,25 @@ const Word* findWord(const ModelEntry* model, std::string_view spelled) {
 std::string whyNoFunction(const ModelEntry* model, const std::string& word) {
   std::vector<std::string> flags;
   for (const ModelEntry& each : modelEntries) {
-    if (has(each, plainName(word))) flags.push_back("--model " + each.flag);
+    if (std::ranges::contains(each.functions, plainName(word)))
+      flags.push_back("--model " + each.flag);
   }
   if (!flags.empty()) {
-    return std::format("{} is not a function of {}: {} judges it", check::quoted(word),
+    return std::format("{} is not a function of {}: {} judges it", text::quoted(word),
                        model ? "--model " + model->flag : "a register, a key-value store or a log",
-                       orList(flags));
+                       text::orList(flags));
   }
   std::vector<std::string> known;
   for (const Word& each : functionWords) {
     if (findWord(model, each.text)) known.push_back(each.text);
   }
-  if (const std::optional<std::string> near = nearest(word, known)) {
-    return std::format("there is no function {}; did you mean '{}'?", check::quoted(word), *near);
+  if (const std::optional<std::string> near = text::nearest(word, known)) {
+    return std::format("there is no function {}; did you mean '{}'?", text::quoted(word), *near);
   }
   return std::format(
       "no model has a function {}: expected {}, or a model of your own (docs/checking.md, "
       "\"Another object\")",
-      check::quoted(word), orList(known));
+      text::quoted(word), text::orList(known));
 }
 
 HistoryRead readHistory(Bytes& bytes, const HistoryOptions& options) {

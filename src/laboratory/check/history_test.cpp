@@ -85,6 +85,7 @@ TEST(ReadHistory, ValuesAreOfAnyKindOfEdn) {
            {"0001-01-01t00:00:00z", "0001-01-01T00:00:00Z"},
            {"9999-12-31T23:59:59.1234567899Z", "9999-12-31T23:59:59.123456789Z"},
            {"2016-12-31T18:29:60.50-05:30", "2017-01-01T00:00:00.5Z"},
+           {"2026-03-20T10:00:00+0130", "2026-03-20T08:30:00Z"},
            {"2026-1", "2026-1"},
            {"2026-02-30", "2026-02-30"}}) {
     EXPECT_EQ(written("#inst \"" + given + "\""), "#inst \"" + inUtc + "\"");
@@ -209,10 +210,11 @@ TEST(HistoryMistakes, OfFilesThatAreNoText) {
   }
 }
 
-TEST(HistoryMistakes, OfFilesInUtf16) {
+TEST(HistoryMistakes, OfFilesInOtherEncodings) {
   const std::string advice = " is not text in UTF-8: save the file as UTF-8";
   EXPECT_EQ(mistakeIn(std::string("\xff\xfe{\0", 4)), "1:1: the byte 0xff" + advice);
   EXPECT_EQ(mistakeIn(std::string("\0[\0{", 4)), "1:1: the byte 0x00" + advice);
+  EXPECT_TRUE(mistakeIn("{\"value\": \"caf\xe9\"}\n{}").ends_with(": save the file as UTF-8"));
 }
 
 TEST(HistoryValues, AreReadFromEdnAndJson) {

@@ -31,7 +31,8 @@ std::optional<Instant> parseInstant(std::string_view text) {
   std::istringstream in(local.append(zone.empty() || zone == "Z" || zone == "z" ? "+00" : zone));
 
   sys_time<duration<__int128_t, std::nano>> time;  // 64 bits do not reach the year 1
-  if (!(in >> parse("%FT%T%Ez", time)) || in.peek() != EOF) return std::nullopt;
+  in >> parse(zone.contains(':') ? "%FT%T%Ez" : "%FT%T%z", time);
+  if (!in || in.peek() != EOF) return std::nullopt;
   const sys_seconds second = floor<seconds>(time);
   return Instant{second.time_since_epoch().count() + (isLeap ? 1 : 0),
                  static_cast<std::uint32_t>((time - second).count())};

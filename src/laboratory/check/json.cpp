@@ -89,6 +89,7 @@ class Builder : public nlohmann::json::json_sax_t {
   // The useful part of the library's sentence: its end, "…; expected '}'", or else its middle, "… -
   // invalid string: control character …; last read: …".
   static std::string reasonOf(std::string_view sentence) {
+    if (sentence.contains("ill-formed UTF-8")) return ": save the file as UTF-8";
     const std::size_t expected = sentence.rfind("; expected ");
     if (expected != sentence.npos) return std::string(sentence.substr(expected));
     const std::size_t begin = sentence.find(" - ");

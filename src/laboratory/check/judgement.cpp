@@ -10,7 +10,7 @@
 #include <thread>
 
 #include "check/cores.h"
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::check {
 namespace {
@@ -75,8 +75,8 @@ std::string operationJson(const History& history, const Operation& operation) {
   const Told& told = history.toldOf(operation);
   return std::format(
       R"({{"process":{},"operation":{},"call":{}{}}})",
-      inQuotes(history.processes[operation.process]), inQuotes(history.labelOf(operation, 1000)),
-      told.callLine,
+      text::inQuotes(history.processes[operation.process]),
+      text::inQuotes(history.labelOf(operation, 1000)), told.callLine,
       told.responseLine == 0 ? "" : std::format(R"(,"response":{})", told.responseLine));
 }
 
@@ -85,8 +85,9 @@ void appendKeyJson(std::string& out, const Judgement& judgement, std::uint32_t i
   const linear::Part& part = judgement.parts[i];
   const linear::Linearization& found = judgement.found[i];
   out += '{';
-  if (history.keyed) out += R"("key":)" + inQuotes(history.values.tell(part[0].key, 1000)) + ",";
-  out += R"("verdict":)" + inQuotes(verdictTexts[static_cast<int>(found.verdict)]);
+  if (history.keyed)
+    out += R"("key":)" + text::inQuotes(history.values.tell(part[0].key, 1000)) + ",";
+  out += R"("verdict":)" + text::inQuotes(verdictTexts[static_cast<int>(found.verdict)]);
   const bool explained = judgement.culprit && judgement.culprit->part == i;
   const linear::Explanation* const why = explained ? &judgement.culprit->why : nullptr;
   if (why) out += R"(,"culprit":)" + operationJson(history, part[why->culprit]);
@@ -102,7 +103,7 @@ void appendKeyJson(std::string& out, const Judgement& judgement, std::uint32_t i
 class Teller {
  public:
   Teller(const Judgement& judgement, const std::string& name, const TellingOptions& options)
-      : judgement_(judgement), path_(printable(name)), options_(options) {}
+      : judgement_(judgement), path_(text::printable(name)), options_(options) {}
 
   std::string text() const {
     if (options_.verdictAlone) return verdict();
@@ -125,7 +126,7 @@ class Teller {
       out = style_.good(shown("✓ ") + path_ + ": linearizable");
     }
     const std::string subject = this->subject();
-    const bool fits = columns(path_ + subject) + 24 <= options_.page.width;
+    const bool fits = text::columns(path_ + subject) + 24 <= options_.page.width;
     out += options_.verdictAlone || fits ? " (" + subject + ")\n" : "\n  " + subject + "\n";
     for (const std::string& warning : history_.warnings) out += paragraph(warning);
     if (options_.verdictAlone) return out;
@@ -145,7 +146,7 @@ class Teller {
     return std::format(
         "{}{} configurations were looked at; the earliest {} fit in an order.{}",
         parts > 1 ? std::format("Of the {} keys, {} could not be judged. ", parts, unknown) : "",
-        configurations, counted(placed, "response"),
+        configurations, text::counted(placed, "response"),
         judgement_.interrupted
             ? ""
             : " Allow more, or record fewer clients at once: that is easier to judge.");
@@ -153,10 +154,11 @@ class Teller {
 
   std::string subject() const {
     const std::size_t processes = history_.processes.size();
-    return std::format("{}: {} of {} process{}{}", history_.model->text,
-                       counted(history_.operations.size(), "operation"), processes,
-                       processes == 1 ? "" : "es",
-                       history_.keyed ? " on " + counted(judgement_.parts.size(), "key") : "");
+    return std::format(
+        "{}: {} of {} process{}{}", history_.model->text,
+        text::counted(history_.operations.size(), "operation"), processes,
+        processes == 1 ? "" : "es",
+        history_.keyed ? " on " + text::counted(judgement_.parts.size(), "key") : "");
   }
 
   std::string whyUnknown() const {
@@ -177,8 +179,7 @@ class Teller {
         nameOf(culprit));
     if (!reason.sentence.empty()) text += " " + reason.sentence;
     const std::vector<linear::StateId>& possible = culprit_->why.possible;
-    const bool mayBeFirst =
-        std::ranges::find(possible, culprit_->model->initial()) != possible.end();
+    const bool mayBeFirst = std::ranges::contains(possible, culprit_->model->initial());
     if (reason.unwritten != linear::untold && mayBeFirst && !history_.initialGiven) {
       text += std::format(" If {} was there from the beginning, say --initial.",
                           history_.values.tell(reason.unwritten));
@@ -194,11 +195,11 @@ class Teller {
       others.push_back(history_.values.tell(judgement_.parts[i][0].key));
     }
     const std::size_t left = violated - 1 - others.size();
-    if (left > 0) others.push_back(counted(left, "other"));
+    if (left > 0) others.push_back(text::counted(left, "other"));
     return paragraph(text) +
            paragraph(std::format("{} not linearizable either: {}.",
                                  violated == 2 ? "One more key is" : "More keys are",
-                                 andList(others)));
+                                 text::andList(others)));
   }
 
   std::string picture(const std::vector<OperationId>& witnesses) const {
@@ -217,7 +218,7 @@ class Teller {
     for (const Operation& operation : judgement_.parts[culprit_ ? culprit_->part : 0]) {
       const std::string& process = history_.processes[operation.process];
       const bool number = process.find_first_not_of("0123456789") == process.npos;
-      const std::string name = number ? "process " + process : printable(process);
+      const std::string name = number ? "process " + process : text::printable(process);
       // A process with concurrent calls has several lanes.
       std::string lane = name;
       for (int i = 2; busyUntil.contains(lane) && busyUntil[lane] > operation.call; ++i) {
@@ -225,7 +226,7 @@ class Teller {
       }
       // After an operation without a response, its process continues in the same lane.
       busyUntil[lane] = operation.response == linear::never ? 0 : operation.response;
-      const std::string label = printable(shown(history_.labelOf(operation, 20)));
+      const std::string label = text::printable(shown(history_.labelOf(operation, 20)));
       scene.bars.push_back({lane, label, operation.call, operation.response});
     }
     const Picture drawn = pictureOf(scene, options_.page);
@@ -239,8 +240,8 @@ class Teller {
     if (culprit_) out += plain ? "   X has no place" : "   ✗ has no place";
     if (drawn.open) out += plain ? "   ... no response" : "   ┄┄ no response";
     if (drawn.left != 0) {
-      const std::string left = "(" + counted(drawn.left, "operation") + " more not shown)";
-      const bool fits = columns(out + left) + 5 <= options_.page.width;
+      const std::string left = "(" + text::counted(drawn.left, "operation") + " more not shown)";
+      const bool fits = text::columns(out + left) + 5 <= options_.page.width;
       out += (fits ? "   " : "\n  ") + left;
     }
     return "  " + style_.faint(out) + "\n";
@@ -255,9 +256,11 @@ class Teller {
                        history_.labelOf(operation, 40), lines);
   }
 
-  std::string shown(std::string text) const { return options_.page.ascii ? inAscii(text) : text; }
+  std::string shown(std::string text) const {
+    return options_.page.ascii ? text::inAscii(text) : text;
+  }
   std::string paragraph(const std::string& text) const {
-    return wrapped(printable(shown(text)), options_.page.width, 2);
+    return text::wrapped(text::printable(shown(text)), options_.page.width, 2);
   }
 
   const Judgement& judgement_;
@@ -265,7 +268,7 @@ class Teller {
   const History& history_ = judgement_.history;
   const std::string path_;
   const TellingOptions& options_;
-  const Style& style_ = options_.page.style;
+  const text::Style& style_ = options_.page.style;
 };
 
 }  // namespace
@@ -312,11 +315,11 @@ std::string jsonOf(const Judgement& judgement, const std::string& name) {
                                                       : Verdict::Linearizable;
   std::vector<std::string> notes;
   for (const auto* each : {&history.warnings, &history.notes}) {
-    for (const std::string& note : *each) notes.push_back(inQuotes(note));
+    for (const std::string& note : *each) notes.push_back(text::inQuotes(note));
   }
   std::string out = std::format(
       R"({{"file":{},"verdict":"{}","model":"{}","operations":{},"processes":{},"notes":[{}],)",
-      inQuotes(name), verdictTexts[static_cast<int>(verdict)], history.model->text,
+      text::inQuotes(name), verdictTexts[static_cast<int>(verdict)], history.model->text,
       history.operations.size(), history.processes.size(), text::joined(notes, ","));
   out += R"("keys":[)";
   for (std::uint32_t i = 0; i < judgement.parts.size(); ++i) {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "check/history.h"
-#include "check/text.h"
 #include "linear/objects.h"
+#include "text/text.h"
 
 namespace raft::check {
 
@@ -39,7 +39,7 @@ struct Picture {
 struct PictureOptions {
   std::uint32_t width = 80;
   bool ascii = false;
-  Style style = {};
+  text::Style style = {};
 };
 
 // Draws the whole scene, if there is room. Otherwise draws the culprit, its witnesses, and as many

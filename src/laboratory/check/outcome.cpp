@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::check {
 namespace {
@@ -75,7 +75,7 @@ struct Evidence {
 
   void addStatus(const Field& field) {
     const Form& value = *field.value;
-    const auto code = parseCount(value.text).value_or(0);  // an HTTP status
+    const auto code = text::parseCount(value.text).value_or(0);  // an HTTP status
     const auto ending = code / 100 == 2 ? Ending::Done : endingOfWord(value);
     if (ending == Ending::Done) {
       done = &field;
@@ -89,7 +89,7 @@ struct Evidence {
       if (!error) error = &field;
     } else {
       unreadable(value.at, "{} found as {}: expected an outcome: ok, fail or unknown",
-                 value.called(), check::quoted(field.name->text));
+                 value.called(), text::quoted(field.name->text));
     }
   }
 
@@ -107,7 +107,7 @@ struct Evidence {
     const std::optional<bool> truth = truthOf(*field.value);
     if (!truth) {
       unreadable(field.value->at, "{} found as {}: expected true or false", field.value->called(),
-                 check::quoted(field.name->text));
+                 text::quoted(field.name->text));
     }
     const Role role = field.role;
     if (role == Role::Succeeded || (role == Role::Applied && function != Function::Read) ||
@@ -124,7 +124,7 @@ struct Evidence {
     if (!done) return;
     unreadable(other.name->at,
                "{} says that this operation was not done, and {} that it was: expected one outcome",
-               check::quoted(other.name->text), check::quoted(done->name->text));
+               text::quoted(other.name->text), text::quoted(done->name->text));
   }
 
   Ended endingOfError() const {

@@ -39,7 +39,7 @@ class Painter {
     for (const std::uint32_t i : bars_) {
       const std::string& lane = scene_.bars[i].lane;
       names.insert(lane);
-      wide = std::max(wide, std::min(columns(lane), 16u));
+      wide = std::max(wide, std::min(text::columns(lane), 16u));
     }
     if (names.size() > mostLanes) return std::nullopt;
     const std::uint32_t left = margin + wide + 2;
@@ -95,8 +95,8 @@ class Painter {
   using AllDrawn = std::map<std::uint32_t, Drawn>;  // by place in Scene::bars
 
   std::string labelOf(std::uint32_t bar, std::uint32_t most) const {
-    const std::string label = shortened(scene_.bars[bar].label, most);
-    return " " + (options_.ascii ? inAscii(label) : label) + " ";
+    const std::string label = text::shortened(scene_.bars[bar].label, most);
+    return " " + (options_.ascii ? text::inAscii(label) : label) + " ";
   }
 
   // The places of the bars, or nothing if that is too wide. Several calls in a row, or several
@@ -117,7 +117,7 @@ class Painter {
       switch (kind) {
         case Moment::Kind::Call:
           bar.call = column;
-          bar.label = column + 1 + columns(labelOf(id, label));
+          bar.label = column + 1 + text::columns(labelOf(id, label));
           break;
         case Moment::Kind::Effect: bar.effect = column; break;
         case Moment::Kind::Response: bar.response = column; break;
@@ -147,17 +147,19 @@ class Painter {
     const std::uint32_t last = bar.response.value_or(std::min(right, next));
     const std::uint32_t room = bar.effect.value_or(last) - bar.call;
     const std::string text = labelOf(i, std::max(label, room < 3 ? 0 : room - 3));
-    const std::uint32_t end =
-        bar.response.value_or(std::min(next, std::max(right, bar.call + columns(text) + 2)) + 1);
+    const std::uint32_t end = bar.response.value_or(
+        std::min(next, std::max(right, bar.call + text::columns(text) + 2)) + 1);
     // The next call of its process hides a later mark.
     const std::optional<std::uint32_t> effect = bar.effect < end ? bar.effect : std::nullopt;
     // There may be room for the whole label after the mark.
     const std::string whole = labelOf(i, linear::never);
-    const bool behind = effect && text != whole && *effect + columns(whole) < last;
+    const bool behind = effect && text != whole && *effect + text::columns(whole) < last;
     const auto fit = [&](std::string_view words, std::uint32_t width) {
       std::string out;
       for (; width > 0; --width) {
-        out += !words.empty() ? takeCharacter(words).bytes : open ? signs().open : signs().line;
+        out += !words.empty() ? text::takeCharacter(words).bytes
+               : open         ? signs().open
+                              : signs().line;
       }
       return out;
     };
@@ -167,7 +169,7 @@ class Painter {
     const std::string mark = !effect ? "" : bad ? signs().culprit : signs().effect;
     const std::string after = (effect ? fit(behind ? whole : "", end - *effect - 1) : "") +
                               (bar.response ? signs().response : "");
-    const Style& style = options_.style;
+    const text::Style& style = options_.style;
     lane.text += std::string(bar.call - lane.end, ' ');
     lane.text += bad            ? style.bad(before + mark + after)
                  : mark.empty() ? before + after
@@ -186,8 +188,9 @@ class Painter {
     std::string out;
     for (const auto& [name, lane] : lanes) {
       const std::string shown =
-          shortened(name.second, left - margin - 2, options_.ascii ? "." : "…");
-      out += std::string(margin, ' ') + shown + std::string(left - margin - columns(shown), ' ');
+          text::shortened(name.second, left - margin - 2, options_.ascii ? "." : "…");
+      out +=
+          std::string(margin, ' ') + shown + std::string(left - margin - text::columns(shown), ' ');
       out += lane.text + "\n";
     }
     return out;

@@ -26,7 +26,7 @@ TEST(PictureOfAHistory, IsDrawnWithAsciiIfNeedBe) {
 }
 
 TEST(PictureOfAHistory, ColoursTheCulprit) {
-  const std::string lanes = pictureOf(staleRead(), {.style = Style{true}}).lanes;
+  const std::string lanes = pictureOf(staleRead(), {.style = text::Style{true}}).lanes;
   EXPECT_NE(lanes.find("\x1b[1;31m├ read→1 ✗┤\x1b[0m"), lanes.npos) << lanes;
 }
 
@@ -69,7 +69,7 @@ TEST(PictureOfAHistory, FitsTheWidthWithTheCulpritAndItsWitnesses) {
     }
     for (std::size_t at = 0; at < picture.lanes.size();) {
       const std::size_t end = picture.lanes.find('\n', at);
-      EXPECT_LE(columns(picture.lanes.substr(at, end - at)), width);
+      EXPECT_LE(text::columns(picture.lanes.substr(at, end - at)), width);
       at = end + 1;
     }
   }

@@ -77,7 +77,7 @@ void Records::begin() {
   }
   // In UTF-16 and UTF-32, the first character of a history has a zero.
   if (const std::string_view first = bytes_.ahead(4); first.contains('\0')) {
-    unreadable(bytes_.at(), "{}", firstForeignByte(first)->sentence);
+    unreadable(bytes_.at(), "{}", text::firstForeignByte(first)->sentence);
   }
   skipByteOrderMark(bytes_);
   const std::uint64_t begin = bytes_.taken();

@@ -35,7 +35,9 @@ std::optional<Timestamp> timestampOf(const Form& form) {
 Timestamp timeOfCall(const Form& form) {
   const std::optional<Timestamp> time = timestampOf(form);
   if (time && *time >= 0 && *time < largest) return *time;
-  unreadable(form.at, "{} found here: expected a time, as a number from 0 on and below 2^62",
+  unreadable(form.at,
+             "{} found here: expected a time, as a number from 0 on and below 2^62, or such as "
+             "2030-01-31T14:05:00Z",
              form.called());
 }
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <format>
-#include <sstream>
+#include <ranges>
 
 #include "scenario/language/words.h"
 #include "scenario/run/assertions.h"
@@ -12,13 +12,6 @@
 
 namespace raft::cli {
 namespace {
-
-std::vector<std::string> linesOf(const std::string& text) {
-  std::vector<std::string> out;
-  std::istringstream in(text);
-  for (std::string line; std::getline(in, line);) out.push_back(line);
-  return out;
-}
 
 // "all 24 expectations hold".
 std::string allHold(std::uint64_t expectations) {
@@ -158,7 +151,7 @@ std::string failureText(const Loaded& loaded, const Outcome& outcome, const Opti
     out += std::format("{}:{}:{}: at {}, expected: {}\n", loaded.path, failure.at.line,
                        failure.at.column, trace::text(failure.time),
                        options.style().bold(options.shown(failure.expected)));
-    part("but", linesOf(failure.instead));
+    part("but", std::ranges::to<std::vector<std::string>>(text::linesOfFile(failure.instead)));
     part("why", failure.why);
     out += "\n";
   }

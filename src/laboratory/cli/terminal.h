@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::cli {
 
@@ -46,7 +46,7 @@ int refuse(std::format_string<Args...> sentence, Args&&... args) {
 // The same for a mistake in a file or a folder. Returns false.
 template <class... Args>
 bool blame(std::string_view path, std::format_string<Args...> sentence, Args&&... args) {
-  printError(check::printable(path) + ": " + std::format(sentence, std::forward<Args>(args)...) +
+  printError(text::printable(path) + ": " + std::format(sentence, std::forward<Args>(args)...) +
              "\n");
   return false;
 }
@@ -89,9 +89,9 @@ class Progress {
   std::chrono::steady_clock::time_point said_ = {};
 };
 
-using check::inAscii;
-using check::printable;
-using check::Style;
-using check::wrapped;
+using text::inAscii;
+using text::printable;
+using text::Style;
+using text::wrapped;
 
 }  // namespace raft::cli

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "check/text.h"
 #include "raft/types.h"
+#include "text/text.h"
 
 namespace raft::lab {
 
@@ -20,7 +20,7 @@ class Arguments {
     return next;
   }
   // Requires digits.
-  std::uint64_t number() { return check::parseCount(text()).value_or(0); }
+  std::uint64_t number() { return text::parseCount(text()).value_or(0); }
   Time time() { return Time(static_cast<std::int64_t>(number())); }
 
  private:

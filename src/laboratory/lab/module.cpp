@@ -89,7 +89,7 @@ EXPORTED(measure) const Text* measure(std::uint32_t runs) { return tell(lab().me
 EXPORTED(measured) const Text* measured() {
   Arguments its(given);
   const std::uint64_t measure = its.number();
-  const std::optional<std::uint64_t> value = raft::check::parseCount(its.text());
+  const std::optional<std::uint64_t> value = raft::text::parseCount(its.text());
   return tell(lab().measured(measure, value));
 }
 EXPORTED(broken) const Text* broken() { return &told; }

@@ -4,7 +4,7 @@
 #include <format>
 #include <memory>
 
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::measure {
 namespace {
@@ -44,7 +44,7 @@ Line shareLine(const Curve& curve, std::int64_t most) {
     return static_cast<double>(within - values->values().begin()) /
            static_cast<double>(values->count());
   };
-  return {.name = check::printable(curve.name), .height = height};
+  return {.name = text::printable(curve.name), .height = height};
 }
 
 // By stretch of the run, the samples that began in it.
@@ -71,7 +71,7 @@ Line courseLine(const std::string& name, const std::vector<Distribution>& parts,
   const auto height = [=](int i, int all) {
     return heights[static_cast<std::size_t>(std::min(i * stretches / all, stretches - 1))];
   };
-  return {.name = check::printable(name), .height = height};
+  return {.name = text::printable(name), .height = height};
 }
 
 }  // namespace

@@ -7,9 +7,9 @@
 #include <tuple>
 #include <utility>
 
-#include "check/text.h"
 #include "measure/chart.h"
 #include "measure/csv_samples.h"
+#include "text/text.h"
 
 namespace raft::measure {
 namespace {
@@ -25,7 +25,7 @@ constexpr std::string_view formulaGuard = "' ";
 bool needsGuard(std::string_view cell) {
   while (cell.starts_with(formulaGuard)) cell.remove_prefix(formulaGuard.size());
   if (cell.starts_with('\t') || cell.starts_with('\r')) return true;
-  cell = check::trimmed(cell);
+  cell = text::trimmed(cell);
   return cell.find_first_of("=+-@") == 0 && cell != "-";  // which names standard input
 }
 
@@ -46,7 +46,7 @@ std::string repeatedIn(const Curve& curve) {
     return std::format(
         "a sample of seed {} of {} comes again after other seeds: expected each run once; if the "
         "run has both samples, sort the rows by seed",
-        seed, check::quoted(curve.name));
+        seed, text::quoted(curve.name));
   }
   return {};
 }
@@ -105,15 +105,15 @@ std::string CsvMerger::addCurve(const Curve& from) {
   auto& [place, seeds] = found->second;
   Curve& to = curves_[place];
   if (to.unit != from.unit) {
-    return std::format("{} is in {}, but in {} in another file", check::quoted(from.name),
-                       from.unit, to.unit);
+    return std::format("{} is in {}, but in {} in another file", text::quoted(from.name), from.unit,
+                       to.unit);
   }
   for (const Sample& each : from.samples) {
     if (!seeds.contains(each.seed)) continue;
     return std::format(
         "seed {} of {} is in another file, too: expected one scenario, and other seeds in each "
         "file",
-        each.seed, check::quoted(from.name));
+        each.seed, text::quoted(from.name));
   }
   for (const Sample& each : from.samples) seeds.insert(each.seed);
   to.samples.insert(to.samples.end(), from.samples.begin(), from.samples.end());

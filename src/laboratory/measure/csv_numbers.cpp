@@ -5,7 +5,7 @@
 #include <cmath>
 #include <format>
 
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::measure {
 namespace {
@@ -25,7 +25,7 @@ std::optional<double> parseNumber(std::string_view cell, double most) {
 bool mayHaveThousands(std::string_view cell) {
   const std::size_t mark = cell.find_first_of(".,");
   return mark >= 1 && mark <= 3 && cell[0] != '0' && cell.size() == mark + 4 &&
-         check::parseCount(cell.substr(mark + 1));
+         text::parseCount(cell.substr(mark + 1));
 }
 
 }  // namespace
@@ -37,7 +37,7 @@ bool isMissing(std::string_view cell) {
 }
 
 std::optional<std::uint64_t> parseSeed(std::string_view cell) {
-  if (const std::optional<std::uint64_t> seed = check::parseCount(cell)) return seed;
+  if (const std::optional<std::uint64_t> seed = text::parseCount(cell)) return seed;
   // A spreadsheet writes longer numbers as 1.23457E+11, which is another seed.
   const std::optional<double> number = parseNumber(cell, 99'999'999'999);
   if (!number || *number != std::floor(*number) || mayHaveThousands(cell)) return std::nullopt;
@@ -62,7 +62,7 @@ std::string DecimalMarks::mixed() const {
   if (withPoint_.empty() || withComma_.empty()) return {};
   return std::format(
       "{} has a point and {} a comma: expected one decimal mark, and no separators of thousands",
-      check::quoted(withPoint_), check::quoted(withComma_));
+      text::quoted(withPoint_), text::quoted(withComma_));
 }
 
 std::string DecimalMarks::ambiguous() const {
@@ -70,7 +70,7 @@ std::string DecimalMarks::ambiguous() const {
   return std::format(
       "the comma in {} may mark decimals or thousands: expected decimal points, or semicolons "
       "between the columns",
-      check::quoted(withComma_));
+      text::quoted(withComma_));
 }
 
 }  // namespace raft::measure

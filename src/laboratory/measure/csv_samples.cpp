@@ -6,9 +6,9 @@
 #include <iterator>
 #include <unordered_map>
 
-#include "check/text.h"
 #include "measure/csv_numbers.h"
 #include "measure/csv_records.h"
+#include "text/text.h"
 
 namespace raft::measure {
 namespace {
@@ -28,7 +28,7 @@ std::string wordIn(std::string_view field) { return text::lowered(text::trimmed(
 // The number of fields up to the last one that is not empty.
 std::size_t widthOf(const Record& record) {
   std::size_t out = record.size();
-  while (out > 0 && check::trimmed(record[out - 1]).empty()) --out;
+  while (out > 0 && text::trimmed(record[out - 1]).empty()) --out;
   return out;
 }
 
@@ -45,7 +45,7 @@ Header headerOf(Record record) {
   record[0] = std::string(text::withoutByteOrderMark(record[0]));  // `cat` leaves it between files
   Header out{.width = widthOf(record)};
   for (std::string& field : record) {
-    out.padded = out.padded || check::trimmed(field) != field;
+    out.padded = out.padded || text::trimmed(field) != field;
     field = wordIn(field);
   }
   for (std::size_t i = 0; i < columnNames.size(); ++i) {
@@ -108,7 +108,7 @@ struct Cells {
 
 // Reads a sample from these cells. A sentence if that is impossible.
 std::string readSample(const Cells& cells, Sample& out) {
-  using check::quoted;
+  using text::quoted;
   const std::optional<std::uint64_t> seed = parseSeed(cells.seed);
   if (!seed) {
     const bool isRounded = cells.seed.contains("E+") || cells.seed.contains("e+");
@@ -121,7 +121,7 @@ std::string readSample(const Cells& cells, Sample& out) {
   }
   if (std::ranges::count(units, wordIn(cells.unit)) == 0) {
     return quoted(cells.unit) + " is no unit: expected " +
-           check::orList({std::begin(units), std::end(units)});
+           text::orList({std::begin(units), std::end(units)});
   }
   const auto advice = [](std::string_view cell) {
     return isMissing(cell) ? ""
@@ -177,8 +177,8 @@ class TableReader {
  private:
   std::string takeRow(const Record& record, std::uint32_t line) {
     // R's write.table() numbers the rows in a first column that the header does not have.
-    const bool isNumbered = record.size() == header_.width + 1 && !record.back().empty() &&
-                            check::parseCount(record[0]);
+    const bool isNumbered =
+        record.size() == header_.width + 1 && !record.back().empty() && text::parseCount(record[0]);
     const std::size_t first = isNumbered ? 1 : 0;
     if (widthOf(record) > first + header_.width ||
         record.size() <= first + std::ranges::max(header_.places)) {
@@ -186,7 +186,7 @@ class TableReader {
     }
     const auto field = [&](std::size_t column) {
       const std::string_view all = record[first + header_.places[column]];
-      return column == 0 && !header_.padded ? all : check::trimmed(all);
+      return column == 0 && !header_.padded ? all : text::trimmed(all);
     };
     const Cells cells{field(0), field(1), field(2), field(3), field(4), field(5)};
     Sample sample;
@@ -197,7 +197,7 @@ class TableReader {
     Curve& curve = curveOf(cells);
     if (curve.unit != wordIn(cells.unit)) {
       return std::format("the measure {} is in {}: expected the unit of its samples above, {}",
-                         check::quoted(curve.name), cells.unit, curve.unit);
+                         text::quoted(curve.name), cells.unit, curve.unit);
     }
     curve.samples.push_back(sample);
     return marks_.mixed();
@@ -224,7 +224,9 @@ std::optional<Mistake> readCsvTables(std::string_view bytes, std::vector<CsvTabl
   if (bytes.starts_with("PK\3\4") || bytes.starts_with("\xd0\xcf\x11\xe0")) {
     return Mistake{{1, 1}, "is a workbook or an archive: expected text; save the sheet as CSV"};
   }
-  if (const std::optional<text::ForeignByte> byte = text::firstForeignByte(bytes)) {
+  // UTF-16 has zeros from line 1 on. Below it, the name of a measure may have one.
+  const std::optional<text::ForeignByte> byte = text::firstForeignByte(bytes);
+  if (byte && (byte->line == 1 || !text::isUtf8(bytes))) {
     return Mistake{{byte->line, byte->column}, byte->sentence};
   }
   CsvRecords records{.text = text::withoutByteOrderMark(bytes)};

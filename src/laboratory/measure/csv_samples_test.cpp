@@ -45,6 +45,8 @@ TEST(CsvForms, OnlyUtf8IsRead) {
   EXPECT_EQ(reread(encoded(2, true)), advice("1", "0x00"));
   EXPECT_EQ(reread(encoded(4, false)), advice("1", "0x00"));
   EXPECT_EQ(reread(header + "caf\xe9,1,0,ended,1,ms\n"), advice("2", "0xe9"));
+  const std::string withZero = header + 'a' + '\0' + "b,1,0,ended,1,ms\n";
+  EXPECT_EQ(reread(withZero), withZero);
   EXPECT_THAT(reread("PK\3\4..."), StartsWith("1: is a workbook"));
 }
 

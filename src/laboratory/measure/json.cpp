@@ -2,14 +2,14 @@
 
 #include <nlohmann/json.hpp>
 
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::measure {
 
 std::string jsonOf(const std::vector<Curve>& curves) {
   std::string out;
   for (const Curve& curve : curves) {
-    const std::string name = check::printable(curve.name);
+    const std::string name = text::printable(curve.name);
     for (const Sample& each : curve.samples) {
       nlohmann::json line = {
           {"measure", name}, {"seed", each.seed}, {"result", wordOf(each.result)}};

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <format>
 
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::measure {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "check/text.h"
 #include "measure/svg.h"
+#include "text/text.h"
 
 namespace raft::measure::plot_test {
 namespace {
@@ -51,7 +51,7 @@ TEST(Plot, FitsItsWidth) {
     for (const Chart& chart : {sharesOf(curves)[0], courseOf(curves, 500)[0]}) {
       const std::string plot = plotOf(chart, width, false);
       for (std::size_t at = 0; at < plot.size(); at = plot.find('\n', at) + 1) {
-        EXPECT_LE(check::columns(plot.substr(at, plot.find('\n', at) - at)), width);
+        EXPECT_LE(text::columns(plot.substr(at, plot.find('\n', at) - at)), width);
       }
     }
   }

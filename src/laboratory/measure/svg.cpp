@@ -2,7 +2,7 @@
 
 #include <format>
 
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::measure {
 namespace {
@@ -33,7 +33,7 @@ text { fill: #ddd } .page { fill: #16181d } .grid { stroke: #34373f } .frame { s
 
 std::string inXml(std::string_view text) {
   std::string out;
-  for (const char c : check::printable(text)) {
+  for (const char c : text::printable(text)) {
     out += c == '&' ? "&amp;" : c == '<' ? "&lt;" : c == '>' ? "&gt;" : std::string(1, c);
   }
   return out;

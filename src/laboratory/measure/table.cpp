@@ -4,7 +4,7 @@
 #include <format>
 #include <utility>
 
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::measure {
 namespace {
@@ -30,7 +30,7 @@ std::string shareText(std::uint64_t part, std::uint64_t whole) {
 }
 
 Row rowOf(const Curve& curve, const Distribution& all) {
-  Row out = {check::printable(curve.name), std::to_string(all.count())};
+  Row out = {text::printable(curve.name), std::to_string(all.count())};
   if (all.values().empty()) {
     out.resize(9, "never");
   } else {
@@ -48,21 +48,21 @@ Row rowOf(const Curve& curve, const Distribution& all) {
 std::string textOf(std::vector<Row> rows) {
   std::vector<std::string> above(rows.size());
   const bool apart =
-      std::ranges::any_of(rows, [](const Row& row) { return check::columns(row[0]) > widestName; });
+      std::ranges::any_of(rows, [](const Row& row) { return text::columns(row[0]) > widestName; });
   for (std::size_t i = 1; apart && i < rows.size(); ++i) {
     above[i] = std::exchange(rows[i][0], "") + "\n";
   }
   std::vector<std::uint32_t> widths(rows[0].size());
   for (const Row& row : rows) {
     for (std::size_t i = 0; i < row.size(); ++i) {
-      widths[i] = std::max(widths[i], check::columns(row[i]));
+      widths[i] = std::max(widths[i], text::columns(row[i]));
     }
   }
   std::string out;
   for (const Row& row : rows) {
     out += above[static_cast<std::size_t>(&row - rows.data())];
     for (std::size_t i = 0; i < row.size(); ++i) {
-      const std::string blanks(widths[i] - check::columns(row[i]), ' ');
+      const std::string blanks(widths[i] - text::columns(row[i]), ' ');
       out += i == 0 ? row[i] + blanks : "  " + blanks + row[i];
     }
     out += '\n';

@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "check/text.h"
+#include "text/text.h"
 #include "trace/json.h"
 #include "trace/sentence.h"
 
@@ -34,7 +34,7 @@ std::string plain(std::string_view words) {
   std::string out;
   for (std::string_view rest = all; !rest.empty();) {
     const std::string_view before(all.data(), rest.data());
-    const auto [sign, code] = check::takeCharacter(rest);
+    const auto [sign, code] = text::takeCharacter(rest);
     if (!isMermaidSign(before, sign, rest)) {
       out += sign;
     } else {
@@ -85,14 +85,14 @@ std::string host(const trace::Names& names, ServerId server) {
   constexpr std::string_view taken[] = {
       "constructor",    "hasOwnProperty", "isPrototypeOf", "propertyIsEnumerable",
       "toLocaleString", "toString",       "valueOf"};
-  return std::ranges::find(taken, name) == std::end(taken) ? name : "_" + name;
+  return std::ranges::contains(taken, name) ? "_" + name : name;
 }
 
 }  // namespace
 
 std::size_t mermaidLength(std::string_view diagram) {
   std::size_t length = 0;
-  while (!diagram.empty()) length += check::takeCharacter(diagram).bytes.size() == 4 ? 2 : 1;
+  while (!diagram.empty()) length += text::takeCharacter(diagram).bytes.size() == 4 ? 2 : 1;
   return length;
 }
 
@@ -197,7 +197,7 @@ std::string Stretch::shiviz() const {
     const char* comma = "";
     for (const auto& [server, count] : clock) {
       out += std::exchange(comma, ", ");
-      trace::appendJsonString(out, host(names_, server));
+      text::appendJsonString(out, host(names_, server));
       out += ":" + trace::text(count);
     }
     out += "}\n";

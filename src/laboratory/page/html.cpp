@@ -1,11 +1,13 @@
 #include "page/html.h"
 
 #include <cstdint>
+#include <format>
 
 #include <zlib.h>
 
 #include "page/ui.h"
 #include "raft/assert.h"
+#include "text/text.h"
 
 namespace raft::page {
 
@@ -57,16 +59,10 @@ std::string base64(std::string_view bytes) {
   return out;
 }
 
-std::string join(std::initializer_list<std::string_view> parts) {
-  std::string out;
-  for (const std::string_view part : parts) out += part;
-  return out;
-}
-
 // An element that no browser runs or shows, with the data as base64 of gzip, for ui/data/packed.ts.
 std::string dataElement(std::string_view id, std::string_view data) {
-  return join(
-      {"<script type=\"text/plain\" id=\"", id, "\">", base64(zipped(data)), "</script>\n"});
+  return std::format("<script type=\"text/plain\" id=\"{}\">{}</script>\n", id,
+                     base64(zipped(data)));
 }
 
 // Stands before the data, so that the browser shows it at once, until the page replaces it. It is
@@ -85,17 +81,26 @@ struct Parts {
 };
 
 std::string htmlOf(const Parts& parts) {
-  return join(
-      {"<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-       "<meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\n"
-       "<meta name=\"color-scheme\" content=\"light dark\">\n"
-       "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; "
-       "script-src ",
-       parts.allowed, "; style-src ", styleHash, "; img-src data: blob:\">\n<title>",
-       asMarkup(parts.title), "</title>\n<link rel=\"icon\" href=\"data:,\">\n", parts.style,
-       "</head>\n<body>\n<noscript>This page shows a run of Raft. It needs "
-       "JavaScript.</noscript>\n",
-       loading, parts.data, "<script>", parts.script, "</script>\n</body>\n</html>\n"});
+  const std::string policy = std::format(
+      "default-src 'none'; script-src {}; style-src {}; img-src data: blob:", parts.allowed,
+      styleHash);
+  return std::format(R"(<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width,initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<meta http-equiv="Content-Security-Policy" content="{}">
+<title>{}</title>
+<link rel="icon" href="data:,">
+{}</head>
+<body>
+<noscript>This page shows a run of Raft. It needs JavaScript.</noscript>
+{}{}<script>{}</script>
+</body>
+</html>
+)",
+                     policy, asMarkup(parts.title), parts.style, loading, parts.data, parts.script);
 }
 
 }  // namespace
@@ -114,10 +119,8 @@ std::string asMarkup(std::string_view text) {
 }
 
 std::string htmlOf(std::string_view title, const std::vector<std::string>& runs) {
-  std::string data = "{\"runs\":[";
-  for (std::size_t i = 0; i < runs.size(); ++i) data += (i == 0 ? "" : ",") + runs[i];
-  data += "]}";
-  return htmlOf({title, script, scriptHash, join({"<style>", style, "</style>\n"}),
+  const std::string data = "{\"runs\":[" + text::joined(runs, ",") + "]}";
+  return htmlOf({title, script, scriptHash, std::format("<style>{}</style>\n", style),
                  dataElement("runs", data)});
 }
 

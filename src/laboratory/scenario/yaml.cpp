@@ -9,7 +9,7 @@
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/parser.h>
 
-#include "check/text.h"
+#include "text/text.h"
 
 namespace raft::scenario {
 namespace {

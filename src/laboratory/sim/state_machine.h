@@ -35,12 +35,6 @@ struct Outcome {
   std::optional<std::uint64_t> expired = {};  // the session that made room for a new one
 };
 
-// Applies only commands, without a Context, and returns the reply.
-template <class T>
-concept AppliesCommands = requires(T state, std::string_view command) {
-  { state.apply(command) } -> std::convertible_to<std::string>;
-};
-
 // Applies every entry with its index, also a no-op, as a state machine with sessions must (thesis
 // §6.3).
 template <class T>

@@ -313,7 +313,7 @@ struct Explain {
       }
       if (entries.empty() || entries.size() == c.times) continue;
       explain::Sentences answer(view);
-      answer.say("% carried it out with %.", id, trace::joined(entries));
+      answer.say("% carried it out with %.", id, text::andList(entries));
       if (entries.size() < c.times) return answer;
       return answer.say(
           "Only a session prevents that a repeated request is carried out again (thesis §6.3).");

@@ -169,16 +169,10 @@ class Account {
   Answer sentences_ = {};
 };
 
-std::string paragraphOf(const Answer& sentences) {
-  std::string out;
-  for (const std::string& each : sentences) out += (out.empty() ? "" : " ") + each;
-  return out;
-}
-
 // One paragraph for each cell that has anything new to tell.
 void addRow(ServerId id, Account& account, const Scene& scene, Answer& out) {
   const auto cell = [&](const char* name) {
-    const std::string text = paragraphOf(account.take());
+    const std::string text = text::joined(account.take(), " ");
     if (!text.empty()) out.push_back(scene.say("%'s %: %", id, name, text));
   };
   account.role(id);

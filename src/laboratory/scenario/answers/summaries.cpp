@@ -45,7 +45,7 @@ std::optional<Explanation> applications(const Evidence& evidence, const Scene& s
   Explanation out{true,
                   {},
                   scene.say("%'s state machine has carried out % %, as %", id, *thing.command,
-                            times, trace::joined(places)),
+                            times, text::andList(places)),
                   scene.world.now(),
                   scene.say("How often was % applied, and why?", *thing.command)};
   if (evidence.restarted.contains(id)) {

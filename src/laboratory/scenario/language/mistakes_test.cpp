@@ -112,7 +112,8 @@ TEST(Mistakes, ATabAsIndentationIsNamed) {
 TEST(Mistakes, AnInvisibleCharacterIsShown) {
   EXPECT_EQ(messagesOf("steps: [{crash: A\xe2\x80\x8b}]\n"),
             "-> 1:17: there is no server 'A\\u200b'; expected A, B, C, leader, a follower, "
-            "followers or all\n");
+            "followers or all; column 18 has an invisible character (U+200B): expected a plain "
+            "blank, or nothing\n");
   EXPECT_NE(messagesOf("until:\xc2\xa0"
                        "1 s\n")
                 .find("'until:\\u00a01 s'"),

@@ -22,7 +22,7 @@ bool isPlain(std::string_view text, bool inBrackets) {
 }
 
 std::string wordOf(std::string_view text, bool inBrackets) {
-  return isPlain(text, inBrackets) ? std::string(text) : check::inQuotes(text);
+  return isPlain(text, inBrackets) ? std::string(text) : text::inQuotes(text);
 }
 
 std::string flow(const Value& value, bool inBrackets) {
@@ -31,7 +31,7 @@ std::string flow(const Value& value, bool inBrackets) {
   switch (value.kind) {
     case Value::Kind::Nothing: return "";
     case Value::Kind::Scalar:
-      return value.quoted ? check::inQuotes(value.text) : wordOf(value.text, inBrackets);
+      return value.quoted ? text::inQuotes(value.text) : wordOf(value.text, inBrackets);
     case Value::Kind::Sequence:
       for (const Value& item : value.items) add(flow(item, true));
       return "[" + out + "]";

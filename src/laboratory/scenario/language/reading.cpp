@@ -23,14 +23,10 @@ constexpr KnownMapping mappings[] = {
     {"a membership change", "to a step, under `members`", "add learner remove"},
 };
 
-bool contains(const auto& words, std::string_view word) {
-  return std::ranges::count(words, word) != 0;
-}
-
 // The first place that has the key is the most likely one.
 std::string whereItBelongs(std::string_view key, std::string_view of) {
-  if (of != "a scenario" && contains(fileKeys(), key)) return "at the top of the file";
-  if (of != "a step" && contains(stepKeys(), key)) return "to a step, under `steps`";
+  if (of != "a scenario" && std::ranges::contains(fileKeys(), key)) return "at the top of the file";
+  if (of != "a step" && std::ranges::contains(stepKeys(), key)) return "to a step, under `steps`";
   for (const ServerSetting& each : serverSettings()) {
     if (each.field.key == key && each.within != of) return filled("under `{}`", each.within);
   }
@@ -56,7 +52,7 @@ std::string adviceOn(const Reading& in, const Key& key, const Value& value, std:
     return "; did you mean 'each time'?";
   }
   if (of == "a step" && key.text == "timeout") return "; did you mean 'time out'?";
-  const bool isServer = contains(in.scenario.names, key.text);
+  const bool isServer = std::ranges::contains(in.scenario.names, key.text);
   if (isServer && std::ranges::count(serverSettings(), of, &ServerSetting::within) != 0) {
     return filled("; expected servers under each key, such as `{}: {{}: …}`", words[0], key.text);
   }
@@ -147,7 +143,7 @@ bool Reading::hasMembers(const Value& mapping, std::string_view of,
   }
   for (std::size_t i = 0; i < mapping.keys.size(); ++i) {
     const Key& key = mapping.keys[i];
-    if (contains(words, key.text)) continue;
+    if (std::ranges::contains(words, key.text)) continue;
     wrong(key.at, "{} has no key '{}'{}", of, key.text,
           adviceOn(*this, key, mapping.items[i], of, words));
   }
@@ -263,7 +259,7 @@ std::optional<Reading::Ends> Reading::ends(const Arrow& arrow) const {
 
 bool Reading::checkName(Position at, const std::string& name) {
   std::string mistake = wrongName(name);
-  if (mistake.empty() && contains(cast.servers, name))
+  if (mistake.empty() && std::ranges::contains(cast.servers, name))
     mistake = filled("there is a server '{}' already", name);
   if (!mistake.empty()) wrong(at, mistake);
   return mistake.empty();
@@ -271,7 +267,7 @@ bool Reading::checkName(Position at, const std::string& name) {
 
 void Reading::giveName(Position at, const std::string& name) {
   given.push_back({name, at});
-  if (!contains(cast.named, name)) cast.named.push_back(name);
+  if (!std::ranges::contains(cast.named, name)) cast.named.push_back(name);
 }
 
 }  // namespace raft::scenario

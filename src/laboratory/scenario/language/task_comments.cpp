@@ -22,11 +22,8 @@ std::optional<std::size_t> taskCommentIn(std::string_view line) {
   if (sign == std::string_view::npos) return std::nullopt;
   const std::size_t colon = line.find(':', sign);
   if (colon == std::string_view::npos) return std::nullopt;
-  std::string word;
-  for (const char c : line.substr(sign, colon - sign)) {
-    if (c == '#' || c == ' ' || c == '\t') continue;
-    word += 'A' <= c && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  }
+  std::string word = text::lowered(line.substr(sign, colon - sign));
+  std::erase_if(word, [](char c) { return c == '#' || c == ' ' || c == '\t'; });
   return word == "task" ? std::optional(sign) : std::nullopt;
 }
 

@@ -6,18 +6,18 @@
 #include <string>
 #include <string_view>
 
-#include "check/text.h"
 #include "raft/types.h"
+#include "text/text.h"
 #include "trace/notation.h"
 
 namespace raft::scenario {
 
-using check::andList;
-using check::nearest;
-using check::orList;
-using check::parseCount;
-using check::suggestion;
-using check::trimmed;
+using text::andList;
+using text::nearest;
+using text::orList;
+using text::parseCount;
+using text::suggestion;
+using text::trimmed;
 
 // An object, because for a function and a std::string the compiler would prefer std::quoted.
 inline constexpr auto quoted = [](std::string_view words) { return text::quoted(words); };

@@ -239,7 +239,7 @@ class Run : private trace::Observers<Run> {
   std::string excess();
   bool stopsAtLimit();
 
-  // goal.cpp
+  // run.cpp: the task of a lesson
   bool followsTask() const;
   void lookAtTask();
   void lookAtCut(Position at);

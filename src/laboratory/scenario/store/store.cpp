@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "check/text.h"
 #include "kv/request.h"
+#include "text/text.h"
 
 namespace raft::scenario {
 
@@ -63,7 +63,7 @@ void StoreClient::answered(const Command& reply) {
   if (!requests_.session && !key) return;
   const kv::Reply said = kv::parseReply(reply.bytes()).value_or(kv::Reply());
   if (said.status == kv::Reply::Status::Registered) {
-    session_ = check::parseCount(said.value.bytes()).value_or(0);
+    session_ = text::parseCount(said.value.bytes()).value_or(0);
     sequence_ = 0;
   }
   if (said.status == kv::Reply::Status::NoSession) session_ = 0;
