@@ -8,7 +8,7 @@ import re
 import sys
 import unittest
 
-from grader.support import ROOT, add_case, grade
+from autograder.support import ROOT, add_case, grade
 from support.marks import SLOW, mark
 
 PROGRAMS = ROOT / "tests/autograder/programs"

@@ -9,7 +9,7 @@ import tempfile
 import unittest
 from xml.etree import ElementTree
 
-from grader.support import GRADING, grade, outcomes, run
+from autograder.support import GRADING, grade, outcomes, run
 from support.marks import SLOW, mark
 
 REFERENCE = (sys.executable, GRADING / "python" / "reference.py")

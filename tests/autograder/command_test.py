@@ -10,7 +10,7 @@ import tempfile
 import unittest
 from xml.etree import ElementTree
 
-from grader.support import GRADING, PATIENCE, PROGRAM, ROOT, grade, outcomes, run
+from autograder.support import GRADING, PATIENCE, PROGRAM, ROOT, grade, outcomes, run
 from support.marks import mark
 from support.process import until
 

@@ -2,8 +2,8 @@
 import os
 import shutil
 
-from grader.kit_test import InAFolder
-from grader.support import GRADING, grade
+from autograder.kit_test import InAFolder
+from autograder.support import GRADING, grade
 from support.marks import mark
 
 MARK = mark(sanitizers=False)

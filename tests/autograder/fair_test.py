@@ -2,7 +2,7 @@
 import sys
 import unittest
 
-from grader.support import GRADING, ROOT, grade
+from autograder.support import GRADING, ROOT, grade
 from support.marks import SLOW, THOROUGH, mark
 
 sys.path.insert(0, str(ROOT / "tests/autograder/programs"))

@@ -11,7 +11,7 @@ import tempfile
 import unittest
 import zipfile
 
-from grader.support import GRADING, PROGRAM, ROOT, grade, outcomes, run
+from autograder.support import GRADING, PROGRAM, ROOT, grade, outcomes, run
 from support import manual
 from support.marks import SLOW, mark
 

@@ -9,7 +9,7 @@ import subprocess
 import tempfile
 import unittest
 
-from grader.support import PATIENCE, ROOT, grade, outcomes, run
+from autograder.support import PATIENCE, ROOT, grade, outcomes, run
 from support.marks import SLOW, THOROUGH, mark
 
 MARK = mark(tier=SLOW, sanitizers=False, each_alone=True)

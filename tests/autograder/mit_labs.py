@@ -1,7 +1,7 @@
 """Writes programs/mit/raft.go in the layout of a year, with stand-ins for the given code."""
 import re
 
-from grader.support import ROOT
+from autograder.support import ROOT
 
 RAFT = (ROOT / "tests/autograder/programs/mit/raft.go").read_text("utf-8")
 LABRPC = """package labrpc

@@ -3,9 +3,9 @@ import os
 import shutil
 import subprocess
 
-from grader.kit_test import InAFolder
-from grader.mit_labs import MISTAKES, RAFT, edited, write_lab
-from grader.support import GRADING, PROGRAM, ROOT, add_case, grade, outcomes, run
+from autograder.kit_test import InAFolder
+from autograder.mit_labs import MISTAKES, RAFT, edited, write_lab
+from autograder.support import GRADING, PROGRAM, ROOT, add_case, grade, outcomes, run
 from support import manual
 from support.conda import installed
 from support.marks import SLOW, THOROUGH, mark

@@ -8,7 +8,7 @@ import sys
 import tempfile
 import unittest
 
-from grader.support import ROOT, grade, outcomes
+from autograder.support import ROOT, grade, outcomes
 from support.marks import SLOW, mark
 
 MARK = mark(tier=SLOW, sanitizers=False, each_alone=True)

@@ -9,7 +9,7 @@ import sys
 import tempfile
 import unittest
 
-from grader.support import GRADING, ROOT, grade
+from autograder.support import GRADING, ROOT, grade
 from support import manual
 
 SPY = """

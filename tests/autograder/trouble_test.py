@@ -11,7 +11,7 @@ import time
 import unittest
 import xml.etree.ElementTree
 
-from grader.support import PATIENCE, PROGRAM, grade, run
+from autograder.support import PATIENCE, PROGRAM, grade, run
 from support.marks import SLOW, mark
 
 MARK = mark(tier=SLOW)

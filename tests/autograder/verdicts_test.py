@@ -9,7 +9,7 @@ import sys
 import tempfile
 import unittest
 
-from grader.support import GRADING, ROOT, add_case, grade, outcomes
+from autograder.support import GRADING, ROOT, add_case, grade, outcomes
 from support.marks import QUICK, SLOW, THOROUGH, mark
 
 PROGRAMS = ROOT / "tests/autograder/programs"

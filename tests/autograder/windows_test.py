@@ -5,7 +5,7 @@ Each fails with the default seeds, and the correct programs that resemble them p
 import sys
 import unittest
 
-from grader.support import ROOT, add_case, grade
+from autograder.support import ROOT, add_case, grade
 from support.marks import SLOW, THOROUGH, mark
 
 PROGRAMS = ROOT / "tests/autograder/programs"
