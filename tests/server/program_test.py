@@ -78,6 +78,7 @@ class Mistakes(Program):
     def test_a_password_file_has_one_line_or_two(self):
         for text, message in ((b"\xef\xbb\xbf\r\n", " is empty"), (b"a \r\n", " has whitespace"),
                               (b"a\nb\nc", " has more than two"),
+                              (b"s\xe9same", " is not in UTF-8: save it as UTF-8"),
                               ("a".encode("utf-16"), ", line 1: the byte 0xff is not text in")):
             (self.folder / "p").write_bytes(text)
             self.refused(["serve", "--password-file", "p"], f"--password-file: 'p'{message}")

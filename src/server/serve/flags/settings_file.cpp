@@ -148,7 +148,7 @@ Result<> setFlags(const std::vector<Flag>& flags, const FlagValues& values) {
 Result<std::vector<std::string>> readTextLines(const std::string& path) {
   const Result<std::string> bytes = readShortFile(path);
   if (!bytes) return std::unexpected(bytes.error());
-  // Zeros come from UTF-16. A comment or a password may have any other byte.
+  // Zeros come from UTF-16. A comment may have any other byte.
   if (const auto byte = text::firstForeignByte(*bytes); byte && bytes->contains('\0')) {
     return notDone(std::format("'{}', line {}: {}", path, byte->line, byte->sentence));
   }
@@ -169,6 +169,7 @@ Result<std::vector<std::string>> readPasswords(const std::string& path) {
     if (text::trimmed(password) != password) {
       return wrong("has whitespace before or after the password: remove it");
     }
+    if (!text::isUtf8(password)) return wrong("is not in UTF-8: save it as UTF-8");
   }
   return lines;
 }
