@@ -243,6 +243,12 @@ class Versions(UpgradeTest):
         self.assertEqual([each["standby"] for each in members_at(standby)], [False] * 3 + [True])
         self.assertEqual({version_at(each) for each in cluster}, {1})
 
+    def test_a_standby_says_why_pinned_members_of_the_release_refuse_it(self):
+        cluster = self.old_cluster(4)
+        standby = self.start(self.equipped("--standby", "--join", cluster[0].peer), PROGRAM)
+        until(lambda: "admits no standby while member 1 has --max-version" in logged(standby),
+              "the reason")
+
     def test_only_a_version_that_the_release_lacks_closes_the_way_back(self):
         member, file = self.member(), self.folder / "backup"
         backup = ("admin", "--server", f"127.0.0.1:{member.port}", "backup", file)

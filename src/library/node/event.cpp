@@ -115,7 +115,6 @@ std::string say(const SnapshotLoaded& it) {
 }
 std::string say(const DiskFailed& it) {
   switch (it.operation) {
-    // By these words in a report, the other members know of the failure. Keep them.
     case DiskFailed::Operation::WriteLog:
       return std::format("This member cannot write: {}", it.cause);
     case DiskFailed::Operation::SaveSnapshot:

@@ -122,6 +122,7 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
     } else {
       link.note(it);
       if (handshake.state() == Handshake::State::Opening) return false;
+      if constexpr (std::same_as<Kind, StandbyRefusal>) reportRefusedStandby(link, it);
       if (!handshake.isPeer()) return true;
       if constexpr (std::same_as<Kind, FirstLogEnd>) link.hasFirstLogEnd = true;
       if constexpr (std::same_as<Kind, AliveResponse>) onAlive(link, it.requestId);

@@ -181,6 +181,7 @@ class Links {
   // links_admission.cpp
   void noteHello(Link& link, const Hello& hello);
   void reportRefusedPassword(const Link& link);
+  void reportRefusedStandby(const Link& link, const StandbyRefusal& refusal);
   Admission judge(const Link& link) const;
   void decide(LinkId id, Link& link);
   void onNewPeer(LinkId id, Link& link);

@@ -53,6 +53,12 @@ void Links::reportRefusedPassword(const Link& link) {
                    : "it asks for a password, and this member has none"});
 }
 
+void Links::reportRefusedStandby(const Link& link, const StandbyRefusal& refusal) {
+  if (!link.isWaiting() || refusal.why.empty()) return;
+  reportOnce(event::PeerRefused{
+      link.peer().address, "it admits no standby while " + refusal.why.substr(0, maxProblemBytes)});
+}
+
 Admission Links::judge(const Link& link) const {
   const Handshake& handshake = link.handshake;
   const Hello& hello = handshake.hello();

@@ -264,7 +264,7 @@ struct TransferNotice {  // from the leader of `term`, before its TimeoutNow
   std::uint32_t overruledPriority = 0;  // the highest priority that an operator has decided against
 };
 struct StandbyRequest {};  // precedes the ProcessReport of an empty member that wants no vote
-struct StandbyRefusal {    // only a member of 0.17.0 sends it, and it logs the reason itself
+struct StandbyRefusal {    // only a member of 0.17.0 sends it
   std::string why = {};
 };
 // For these two, see node/state/state_age.h. Times are in microseconds.
