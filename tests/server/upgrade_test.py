@@ -246,8 +246,7 @@ class Versions(UpgradeTest):
     def test_a_standby_says_why_pinned_members_of_the_release_refuse_it(self):
         cluster = self.old_cluster(4)
         standby = self.start(self.equipped("--standby", "--join", cluster[0].peer), PROGRAM)
-        until(lambda: "admits no standby while member 1 has --max-version" in logged(standby),
-              "the reason")
+        logged(standby, "admits no standby while member 1 has --max-version")
 
     def test_only_a_version_that_the_release_lacks_closes_the_way_back(self):
         member, file = self.member(), self.folder / "backup"
