@@ -7,13 +7,13 @@
 
 #include "node/simulator/member.h"
 #include "runtime/call_queue.h"
-#include "runtime/member.h"
+#include "runtime/member_test_support.h"
 #include "runtime/status_board.h"
 
 namespace raft::simulator {
 
 // Its Process moves the calls and publishes the status, as the runtime's loop does.
-class ProcessMember final : public runtime::Member {
+class ProcessMember final : public runtime::PartialMember {
  public:
   ProcessMember(node::simulator::Timeline& timeline, node::simulator::SimulatedMember& simulated,
                 Duration timeout)
@@ -41,15 +41,6 @@ class ProcessMember final : public runtime::Member {
     };
     calls.submit(runtime::Effect::Reads, std::move(begin), std::move(done));
   }
-  void readForBackup(Reader reader, Callback<> done, TimeLimit timeout) override {
-    read(std::move(reader), std::move(done), timeout);
-  }
-  void readLocal(Reader reader, const ReadBounds&, Callback<> done, TimeLimit timeout) override {
-    read(std::move(reader), std::move(done), timeout);  // which is within all bounds
-  }
-  void promote(ServerId id, Callback<> done, TimeLimit timeout) override {
-    change(&node::Node::promote, std::move(done), timeout, id);
-  }
   void add(std::string address, Callback<ServerId> done, TimeLimit timeout) override {
     change(&node::Node::add, std::move(done), timeout, std::move(address));
   }
@@ -71,11 +62,6 @@ class ProcessMember final : public runtime::Member {
     isStopRequested = true;
     simulated_.wake();
   }
-  bool ownsThisThread() const override { return true; }
-  bool withdrawLastCall() override { return calls.withdrawLast(); }
-  void setPassword(const std::string& password) override { simulated_.password = password; }
-  void backup(const std::string&, Callback<> done, TimeLimit) override { done(lacksFiles()); }
-  void reloadTls(Callback<> done, TimeLimit) override { done(lacksFiles()); }
 
   runtime::CallQueue calls;
   runtime::StatusBoard board;
@@ -85,8 +71,6 @@ class ProcessMember final : public runtime::Member {
   Time lastFailedProposal = {};
 
  private:
-  static Result<> lacksFiles() { return notDone("A simulated member has no such files."); }
-
   Time deadlineAfter(TimeLimit timeout) const {
     return simulated_.ownTime(timeline_.now() + timeout.valueOr(timeout_));
   }

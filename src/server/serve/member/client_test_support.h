@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 
 #include "redis/session_test_support.h"
+#include "runtime/member_test_support.h"
 #include "serve/member/buffer_budget.h"
 #include "serve/member/client.h"
 #include "serve/member/host.h"
@@ -51,7 +52,7 @@ struct FakeStream final : runtime::Stream {
   }
 };
 
-struct FakeMember final : runtime::Member {
+struct FakeMember final : runtime::PartialMember {
   machine::MachineOf<redis::Store> machine;
   std::deque<std::function<void()>> calls = {};
   std::uint64_t waitingBytes = 0;
@@ -74,12 +75,7 @@ struct FakeMember final : runtime::Member {
       done({});
     });
   }
-  void add(std::string, Callback<ServerId>, TimeLimit) override {}
-  void remove(ServerId, Callback<>, TimeLimit) override {}
-  void transfer(std::optional<ServerId>, Callback<ServerId>, TimeLimit) override {}
   Status status() const override { return shown; }
-  void stop() override {}
-  bool ownsThisThread() const override { return true; }
 };
 
 struct IdlePort final : Host::Port {

@@ -10,7 +10,7 @@ namespace {
 using testing::StartsWith;
 
 // Its calls end as those of `inner`, except for one planned failure.
-struct FailingMember final : runtime::Member {
+struct FailingMember final : runtime::PartialMember {
   explicit FailingMember(FakeMember& member) : inner(member) {}
 
   // A command with an unknown outcome is applied.
@@ -25,12 +25,7 @@ struct FailingMember final : runtime::Member {
     if (next) return inner.read(std::move(reader), std::move(done), limit);
     inner.calls.emplace_back([done, outcome = std::exchange(next, {})] { done(outcome); });
   }
-  void add(std::string, Callback<ServerId>, TimeLimit) override {}
-  void remove(ServerId, Callback<>, TimeLimit) override {}
-  void transfer(std::optional<ServerId>, Callback<ServerId>, TimeLimit) override {}
   Status status() const override { return inner.status(); }
-  void stop() override {}
-  bool ownsThisThread() const override { return true; }
 
   FakeMember& inner;
   Result<> next = {};
