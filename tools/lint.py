@@ -43,7 +43,8 @@ def git(command: str, *arguments: str) -> list[str]:
 
 def files(commit: str | None) -> list[str]:
     """All of the linters' languages, or those that differ from the commit."""
-    known = git("diff", "--name-only", commit, "--") if commit else git("ls-files")
+    changed = ("--name-only", "--find-renames=100%", "--diff-filter=r")  # not only moved
+    known = git("diff", *changed, commit, "--") if commit else git("ls-files")
     paths = {*known, *git("ls-files", "--others", "--exclude-standard")}
     return sorted(path for path in paths
                   if path.endswith((*CPP, *SCRIPTS, ".py")) and (ROOT / path).is_file())

@@ -171,9 +171,6 @@ class Linter:
             return findings(["clang++-22", "-fsyntax-only", "-w", *self.flags(paths[0]),
                              *more_flags, *paths])
         depth = NO_PATHS if checks == TOGETHER else SHALLOW
-        if all(path.startswith("tests/released/") for path in paths):
-            # These files must not be edited, and an exception that leaves main() fails their test.
-            checks += ",-bugprone-exception-escape"
         # As one regular expression, these names would take clang-tidy minutes.
         shown = json.dumps([{"name": path} for path in self.headers + paths])
         with tempfile.NamedTemporaryFile("w", suffix=".cpp", encoding="utf-8") as unit:

@@ -231,6 +231,14 @@ class Findings(unittest.TestCase):
         self.write("src/core/a/four.cpp", "")
         self.expect(0, "by directory: 2 to check, 2 with", "--no-analyzer")
 
+    def test_a_moved_file_is_compiled_alone_only_if_it_has_changed_too(self):
+        self.write("src/new.cpp", DIVISION)
+        self.commit()
+        self.git("mv", "src/new.cpp", "src/moved.cpp")
+        self.expect(0, "alone, changed since HEAD: none", "HEAD")
+        self.write("src/moved.cpp", DIVISION + "\n")
+        self.expect(1, "DivideZero", "HEAD")
+
     def test_a_commit_only_limits_what_is_compiled_alone(self):
         self.write("src/new.cpp", DIVISION)
         self.commit()
