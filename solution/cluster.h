@@ -77,7 +77,7 @@ class Cluster {
     for (const NodeId& id : side) computer(id);  // refuses an unknown node
     bus.partition(side);
     if (side.empty()) return print("The network heals");
-    print("A partition cuts {:n:} off from the rest", side);
+    print("A partition cuts {:n:} off from the rest", side);  // {:n:} gives A, B
   }
   void partition(std::initializer_list<ListedId> side) { partition({side.begin(), side.end()}); }
   void heal() { partition({}); }

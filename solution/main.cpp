@@ -17,7 +17,7 @@ std::string nodesWhere(Cluster& cluster, const std::function<bool(const Node&)>&
   for (const NodeId& id : cluster.ids) {
     if (cluster.isRunning(id) && holds(cluster.node(id))) found.insert(id);
   }
-  return found.empty() ? "nobody" : std::format("{:n:}", found);
+  return found.empty() ? "nobody" : std::format("{:n:}", found);  // such as A, B, C
 }
 
 void sumUpVotes(Cluster& cluster, const NodeId& id) {

@@ -137,19 +137,22 @@ quietly() {
 # of a failed test always stays, so that an interrupted run has named it.
 counting() (
   set -o pipefail
-  "${@:2}" </dev/null 2>&1 | tee "$1" | {
-    SECONDS=0
-    while IFS= read -r line; do
-      if [[ ! $line =~ ^[[\ ]*[0-9]+/[0-9]+ || $line == *'***Skipped'* ]]; then continue; fi
-      if [[ $line == *'***'* ]] || [[ ! -t 2 && $SECONDS -ge 10 ]]; then
-        in_place "" && say "$line" && SECONDS=0
-      else
-        in_place "$line"
-      fi
-    done
-    in_place ""
-  }
+  "${@:2}" </dev/null 2>&1 | tee "$1" | show_counter
 )
+
+show_counter() {
+  local line
+  SECONDS=0
+  while IFS= read -r line; do
+    if [[ ! $line =~ ^[[\ ]*[0-9]+/[0-9]+ || $line == *'***Skipped'* ]]; then continue; fi
+    if [[ $line == *'***'* ]] || [[ ! -t 2 && $SECONDS -ge 10 ]]; then
+      in_place "" && say "$line" && SECONDS=0
+    else
+      in_place "$line"
+    fi
+  done
+  in_place ""
+}
 
 # apt_install <package>...: the lists of packages may be missing or too old; only then fetch them.
 apt_install() {

@@ -77,7 +77,7 @@ def same_output(built, name, program):
 
 
 def main(built, compiler):
-    if not shutil.which(compiler):
+    if not shutil.which(compiler.replace("clang++", "clang")):  # the first may be a wrapper
         print(f"{compiler} is not installed, so its runs are not compared")
         return 77
     level = "-O0" if compiler == "g++" else "-O3"

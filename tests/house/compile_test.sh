@@ -9,7 +9,7 @@ set -eu
 compiler=$1
 what=$2
 include=${3:-}
-if ! command -v "$compiler" >/dev/null; then
+if ! "$compiler" --version >/dev/null 2>&1; then
   echo "$compiler is not installed"
   exit 77
 fi

@@ -13,7 +13,8 @@ FLAG = "-DRAFTLAB_WARN_UNUSED_RESULT"
 
 def warnings_of(header, result, *flags):
     return subprocess.run(
-        [compiler(), "-std=c++23", "-Wall", "-fsyntax-only", "-Isrc", *flags, "-xc++", "-"],
+        [compiler(), "-std=c++23", "-Wall", "-fsyntax-only", "-Isrc/core", "-Isrc/library",
+         *flags, "-xc++", "-"],
         input=f'#include "{header}"\n{result}<> save();\nint main() {{ save(); }}\n',
         cwd=ROOT, capture_output=True, text=True, check=True).stderr
 

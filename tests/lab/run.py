@@ -17,7 +17,7 @@ import sys
 
 SKIPPED = 77
 NEEDED = {
-    "clang++-22": "clang 22",
+    "clang-22": "clang 22",
     "wasm-ld-22": "lld 22",
     "wasm-opt": "Binaryen",
     "/usr/lib/llvm-22/lib/wasm32-wasi/libc++.a": "libc++ 22 for WebAssembly",

@@ -1,6 +1,5 @@
 #include "node/state/store_files.h"
 
-#include <format>
 #include <tuple>
 
 #include "node/state/snapshot_stream.h"
@@ -12,7 +11,7 @@ namespace {
 
 // It exists only while a sync runs, so a report of a hang that comes late finds nothing to rename.
 std::string preparedRecord() {
-  return std::format("{}{}", fileName(FileKind::StoreFailed), wal::unfinishedSuffix);
+  return fileName(FileKind::StoreFailed).append(wal::unfinishedSuffix);
 }
 
 bool becomesRecord(wal::Folder& folder, const std::string& name) {
