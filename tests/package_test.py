@@ -94,8 +94,8 @@ class Contents(Package):
     def test_no_library_exports_the_symbols_of_a_dependency(self):
         """OpenSSL, zlib and yaml-cpp are not compiled in: a program links them itself."""
         symbols = output("nm", "--defined-only", "-g", *self.root.rglob("libraftlab_*.a"))
-        self.assertIn("11raftlab_fmt", symbols)
-        theirs = r" (?:_Z[A-Z]*(?:4asio|3fmt|8nlohmann|3CLI)|asio_|XXH)\w*"
+        self.assertIn("16raftlab_nlohmann", symbols)
+        theirs = r" (?:_Z[A-Z]*(?:4asio|8nlohmann|3CLI)|asio_|XXH)\w*"
         self.assertEqual(re.findall(theirs, symbols), [])
 
     def test_its_copyright_file_has_all_notices(self):

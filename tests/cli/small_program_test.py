@@ -31,7 +31,8 @@ def sources_of(path, found):
     if path not in found:
         found.add(path)
         for name in re.findall(r'^#include "(.+)"', path.read_text("utf-8"), re.M):
-            sources_of(next(ROOT.glob(f"src/*/{name}")), found)
+            sources_of(pathlib.Path(name) if name[0] == "/" else next(ROOT.glob(f"src/*/{name}")),
+                       found)
 
 
 @mark(tier=QUICK, needs=("raftlab",))

@@ -137,7 +137,8 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
 
 // The clock precedes any vote, so a new leader knows the clocks of a majority.
 std::vector<Packet> Links::reports() const {
-  std::vector<Packet> all = {process_, ownVersions(), clockReport(host_.wallTime(), host_.now())};
+  const Time now = host_.now();  // compilers differ in the order of a call's arguments
+  std::vector<Packet> all = {process_, ownVersions(), clockReport(host_.wallTime(), now)};
   if (settings_.standby && roster_.self.id == ServerId{0})
     all.insert(all.begin(), StandbyRequest{});
   return all;
