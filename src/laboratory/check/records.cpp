@@ -3,6 +3,7 @@
 
 #include "check/fields.h"
 #include "check/reading.h"
+#include "text/text.h"
 
 namespace raft::check {
 namespace {
