@@ -30,7 +30,7 @@ test("undo and redo, with buttons and with keys", async () => {
   await page.close();
 });
 
-test("the old future stays as a strip that leads back to it", async () => {
+test("the old future stays in a menu that leads back to it", async () => {
   const page = await open(file);
   await goToTime(page, 18_000);
   await choose(page, "B", "Crash");
@@ -40,12 +40,14 @@ test("the old future stays as a strip that leads back to it", async () => {
   await choose(page, "C", "Pause");
   await done(page, "C pauses");
   assert.doesNotMatch(await textOf(page), /crash: B/, "it belongs to the other future");
-  const others = page.getByRole("group", { name: "Other futures" }).getByRole("button");
+  const others = page.getByRole("menuitem");
+  await page.getByRole("button", { name: "1 branch" }).click();
   assert.equal(await others.count(), 1);
   await others.filter({ hasText: "B crashes" }).click();
   await done(page, "B crashes");
   await drawn(page);
   assert.deepEqual(await factsOf(page), crashed);
+  await page.getByRole("button", { name: "1 branch" }).click();
   assert.equal(await others.filter({ hasText: "C pauses" }).count(), 1);
   await page.close();
 });

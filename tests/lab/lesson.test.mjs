@@ -35,7 +35,6 @@ const states = {
   },
   "all lessons": async (page) => {
     await page.keyboard.press("Escape");
-    await page.getByRole("button", { name: "Close (Esc)" }).click();
     await page.getByRole("button", { name: "All lessons" }).click();
   },
 };

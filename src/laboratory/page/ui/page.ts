@@ -79,7 +79,7 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
   const redraw = (): void => player.touch();
   const findings = findingsOf(run);
   const reasons = why(redraw, around.ask);
-  const panels = new Panels(around.shows, redraw);
+  const panels = new Panels(around.shows, redraw, () => openTab(details.tab));
   const start = first(player, tools !== undefined);
   const time = timeBar(player, tools?.futures.element);
   const told = sentence(player, () => reasons.open(true), around.ask !== undefined,
@@ -112,10 +112,8 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
   });
   for (const [area, { element }] of Object.entries(areas)) element.dataset["area"] = area;
   const main = tools?.main ?? el("main");
-  // A lesson needs the whole height, so the sentence stands beside it.
-  const words = [banner.element, told.element];
-  arrange(main, [start,
-    ...(lesson ? [lesson.element, el("div", { className: "beside" }, ...words)] : []),
+  arrange(main, [start, ...(lesson ? [lesson.element] : []),
+    el("div", { className: "told" }, banner.element, told.element),
     ...(tools ? [tools.editor.element] : []),
     ...Object.values(areas).map(({ element }) => element), banner.evidence,
     ...(tools ? [tools.popup.element] : [])]);
@@ -153,9 +151,8 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
     details.element.hidden = isFirst || !panels.has("dock");
     entries.element.hidden = !panels.has("logs");
     told.element.hidden = isFirst || banner.isHere;
-    banner.evidence.hidden = !banner.isHere || reasons.isOpen || panels.isCalm;
-    waiting.element.hidden = isFirst || banner.isHere || reasons.isOpen || !panels.has("messages");
-    if (lesson) lesson.element.hidden = reasons.isOpen;
+    banner.evidence.hidden = !banner.isHere || panels.isCalm;
+    waiting.element.hidden = isFirst || banner.isHere || !panels.has("messages");
   }
 
   // The pressed button disappears, so the focus moves to one that does the same.
@@ -198,6 +195,17 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
     details.element.scrollIntoView({ block: "nearest" });
   }
 
+  // Dialogs and menus close themselves.
+  function closeOne(): void {
+    if (reasons.isOpen) reasons.open(false);
+    else if (told.isOpen) told.close();
+    else if (tools?.editor.isOpen) {
+      tools.editor.open(false);
+      tools.edit.focus();
+    } else if (player.selected !== null) player.select(null);
+    else if (panels.isOpen) panels.toggle();
+  }
+
   function keysOf(): Key[] {
     const servers = run.servers.slice(0, 9).map((_, i) => String(i + 1));
     const select = (key: string): void => {
@@ -228,17 +236,14 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
       ...(tools ? [] : [{ keys: ["e"], shown: ["E"], does: "read the scenario",
         act: () => openTab("scenario") }]),
       { keys: ["?"], shown: ["?"], does: "this list", act: () => keys.help() },
-      { keys: ["Escape"], shown: ["Esc"], does: "close, deselect", act: () => {
-        if (reasons.isOpen) reasons.open(false);
-        else player.select(null);
-      } },
+      { keys: ["Escape"], shown: ["Esc"], does: "close, deselect", act: closeOne },
     ];
   }
 
   goTo(spot);
   setTimeout(() => stretchOf(run), 300);  // in advance for the dock: a long run takes a while
   return {
-    elements: [top, time.element, ...(lesson ? [] : words), main, lamps.element, keys.element],
+    elements: [top, time.element, main, lamps.element, keys.element],
     player, goTo, redraw,
     spot: () => (isFirst ? { ...here(), place: null } : here()),
     leave() {

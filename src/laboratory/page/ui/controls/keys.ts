@@ -30,6 +30,10 @@ export const isText = (target: EventTarget | null): boolean =>
   target instanceof HTMLElement &&
   (target.isContentEditable || target.matches("input:not([type=checkbox]), textarea, select"));
 
+// The first Escape only leaves the editor's text.
+const isInEditor = (target: EventTarget | null): boolean =>
+  isText(target) && !(target as Element).matches("input, select");
+
 // Space and Enter press the focused button. After a click with the mouse the focus is invisible,
 // and Space plays. When a dialog closes, its button has the focus until the browser draws again.
 const isPressed = (event: KeyboardEvent, focusIsSeen: boolean): boolean => {
@@ -66,7 +70,9 @@ export function listen(keys: Key[], stop: AbortSignal, isForeign = false): Help 
   }, { signal: stop });
   document.addEventListener("keydown", (event) => {
     if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
-    if (element.open || !on.checked || isText(event.target)) return;
+    if (document.querySelector("dialog[open]")) return;  // the browser closes it at Escape
+    if (event.key === "Escape" && !isInEditor(event.target)) return byKey.get("Escape")?.act("");
+    if (!on.checked || isText(event.target)) return;
     if (isPressed(event, focusIsSeen)) return;
     const letter = event.key.length === 1 ? event.key.toLowerCase() : event.key;
     const withShift = event.shiftKey && event.key.length > 1 ? `Shift+${letter}` : letter;

@@ -1,7 +1,8 @@
-// The person's latest change to the run, with undo and redo, and other futures: thin strips that
-// lead back to them.
+// The person's latest change to the run, with undo and redo, and a menu that leads back to the
+// other branches.
 import { attribute, el, svg, text } from "../drawing/dom";
 import { termClass } from "../drawing/shapes";
+import { type Item, Popup } from "./popup";
 import type { Version } from "./version";
 
 export interface Futures {
@@ -17,8 +18,6 @@ export interface Acts {
   goTo(version: Version, time: number): void;
 }
 
-/** Only the newest futures have a strip. */
-const most = 3;
 const size = { width: 96, height: 14 };
 
 const clock = (time: number): string => `${(time / 1000).toFixed(1)} ms`;
@@ -33,10 +32,12 @@ export function futures(acts: Acts): Futures {
   const redo = el("button", { type: "button", className: "btn sm", title: "Redo (Ctrl Shift Z)",
     on: { click: () => acts.redo() } }, "Redo");
   const done = el("span", { className: "done" });
-  const others = el("div",
-    { className: "others", role: "group", "aria-label": "Other futures" });
+  const others = el("button",
+    { type: "button", className: "btn sm others", "aria-haspopup": "menu" });
+  const menu = new Popup(() => others.focus({ preventScroll: true }));
   const element = el("section",
-    { className: "futures", "aria-label": "Your changes", hidden: true }, undo, redo, done, others);
+    { className: "futures", "aria-label": "Your changes", hidden: true },
+    undo, redo, done, others, menu.element);
   return {
     element,
     show(now, all, isWrong) {
@@ -45,8 +46,12 @@ export function futures(acts: Acts): Futures {
       attribute(undo, "aria-disabled", String(!now.before && !isWrong));
       attribute(redo, "aria-disabled", String(!now.next));
       text(done, now.before ? nameOf(now) : "Original scenario");
-      const left = leftBehind(now, all).slice(-most);
-      others.replaceChildren(...left.map((other) => strip(other, parting(now, other), acts)));
+      const left = leftBehind(now, all).reverse();
+      others.onclick = () => menu.open("Back to another branch",
+        left.map((other) => itemOf(other, parting(now, other), acts)),
+        others.getBoundingClientRect(), innerWidth);
+      others.hidden = left.length === 0;
+      text(others, left.length === 1 ? "1 branch" : `${left.length} branches`);
     },
   };
 }
@@ -69,8 +74,7 @@ function parting(now: Version, other: Version): number {
   return theirs?.time ?? other.time;
 }
 
-function strip(version: Version, from: number, acts: Acts): HTMLElement {
-  const name = nameOf(version);
+function itemOf(version: Version, from: number, acts: Acts): Item {
   const { leaders, end } = version.course ?? { leaders: [], end: 1 };
   const x = (time: number): number => (time / end) * size.width;
   const picture = svg("svg", { ...size, "aria-hidden": "true" },
@@ -79,6 +83,5 @@ function strip(version: Version, from: number, acts: Acts): HTMLElement {
       x: x(start), y: 2 + row * 5, width: Math.max(2, x(to) - x(start)), height: 4,
       fill: "var(--f)" })),
     svg("path", { d: `M${x(from)} 0V14`, stroke: "var(--ink)", "stroke-width": 1.5 }));
-  return el("button", { type: "button", className: "future", title: `Back to: ${name}`,
-    on: { click: () => acts.goTo(version, from) } }, picture, el("span", {}, `↩ ${name}`));
+  return { name: nameOf(version), picture, act: () => acts.goTo(version, from) };
 }

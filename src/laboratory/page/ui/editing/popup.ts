@@ -1,17 +1,19 @@
-// A menu that opens beside a server, a link or a message.
+// A menu that opens beside a server, a link, a message or a button.
 import { el, taken, text } from "../drawing/dom";
 
 export interface Item {
   name: string;
   /** The key that chooses it while the menu is open. */
   key?: string;
+  picture?: SVGElement;
   act(): void;
 }
 
 const keyName = (key: string): string => (key.length === 1 ? key.toUpperCase() : key);
 
 export class Popup {
-  readonly element = el("div", { className: "menu popup", role: "menu", hidden: true });
+  readonly element = el("div", { className: "menu popup", role: "menu", tabIndex: -1,
+    hidden: true });
   private readonly title = el("p", { "aria-hidden": true });
   private items: Item[] = [];
   private buttons: HTMLButtonElement[] = [];
@@ -39,11 +41,13 @@ export class Popup {
     this.items = items;
     this.buttons = items.map((item) => el("button", { type: "button", role: "menuitem",
       tabIndex: -1, on: { click: () => this.choose(item) } },
-      item.name, item.key && el("kbd", { "aria-hidden": true }, keyName(item.key))));
+      item.name, item.picture,
+      item.key && el("kbd", { "aria-hidden": true }, keyName(item.key))));
     text(this.title, title);
     this.element.setAttribute("aria-label", title);
     this.element.replaceChildren(this.title, ...this.buttons);
     this.element.hidden = false;
+    this.element.scrollTop = 0;
     this.place(box, middle);
     this.buttons[0]!.focus({ preventScroll: true });
   }

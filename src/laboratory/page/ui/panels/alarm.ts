@@ -29,7 +29,7 @@ export function alarm(
     svg("svg", { width: 56, height: 56, viewBox: "-28 -28 56 56", "aria-hidden": "true" },
       svg("path", { d: "M-11 -26h22l15 15v22l-15 15h-22l-15 -15v-22z", fill: "var(--alarm)" }),
       cross(2.6, "var(--onalarm)", 5)),
-    el("div", { className: "words" }, title, reason),
+    el("div", { className: "words", tabIndex: 0 }, title, reason),
     el("div", { className: "act" }, there, before,
       el("button", { className: "btn go", on: { click: close } }, "Close")));
   const lines = el("div",

@@ -8,12 +8,16 @@ const tabs: Partial<Record<Panel, string>> = { diagram: "space-time", servers: "
 export class Panels {
   readonly button = el("button", { type: "button", className: "btn quiet",
     title: "Messages, facts, the diagram and the scenario",
-    on: { click: () => this.showAll(this.isCalm) } }, "Details");
+    on: { click: () => this.toggle() } }, "Details");
   /** Whether the page shows only the chosen panels. */
   isCalm = false;
 
-  /** `chosen`: undefined for a page that always shows all. */
-  constructor(private readonly chosen: Panel[] | undefined, private readonly changed: () => void) {
+  /**
+   * `chosen`: undefined for a page that always shows all. `reveal` brings the added panels into
+   * view.
+   */
+  constructor(private readonly chosen: Panel[] | undefined, private readonly changed: () => void,
+    private readonly reveal: () => void) {
     this.button.hidden = chosen === undefined;
     this.showAll(false);
   }
@@ -27,6 +31,17 @@ export class Panels {
     this.isCalm = this.chosen !== undefined && !wanted;
     attribute(this.button, "aria-expanded", String(!this.isCalm));
     this.changed();
+  }
+
+  /** Whether the button has added panels. */
+  get isOpen(): boolean {
+    return this.chosen !== undefined && !this.isCalm;
+  }
+
+  toggle(): void {
+    this.showAll(this.isCalm);
+    if (this.isOpen) this.reveal();
+    else this.button.focus();
   }
 
   has(panel: Panel | "dock"): boolean {

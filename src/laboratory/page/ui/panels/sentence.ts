@@ -14,29 +14,35 @@ export function toldAt({ run, place, last, sentence }: Moment): string {
   return `${run.deeds[told]}${reason ? `: ${reason}` : ""}.`;
 }
 
+export interface Sentence extends Part {
+  /** Whether the explanations are in sight. */
+  readonly isOpen: boolean;
+  close(): void;
+}
+
 /**
  * `ask` opens the questions. `canAskAll`: any question, not only those of the recording. `more`:
  * another button.
  */
 export function sentence(
   player: Player, ask: () => void, canAskAll: boolean, more: HTMLElement,
-): Part {
+): Sentence {
   const { run } = player;
   const icons = new Map<string, ServerShape & { svg: SVGSVGElement }>();
   const who = el("span", { className: "who" });
   const words = el("p", {});
-  const meaning = el("div", { className: "meaning", id: "meaning" });
-  const printed = el("div", { className: "meaning mono", hidden: true });
+  const meaning = el("div", { className: "meaning", id: "meaning", hidden: true });
+  const printed = el("div", { className: "printed mono", hidden: true });
   const spoken = el("div", { className: "vh", "aria-live": "polite" });
   const explain = el("button", {
     className: "btn quiet", "aria-expanded": false, "aria-controls": "meaning",
-    on: { click: () => open(!isOpen) },
+    on: { click: toggle },
   }, "In other words");
   const why = el("button", { className: "btn", on: { click: ask } },
     "Ask why ", el("kbd", {}, "W"));
   const element = el("section", { className: "say", "aria-label": "Sentence" },
-    who, el("div", { className: "words" }, words, meaning, printed), spoken,
-    el("div", { className: "act" }, explain, why, more));
+    who, el("div", { className: "words", tabIndex: 0 }, words, run.foreign && printed), spoken,
+    el("div", { className: "act" }, explain, why, more), meaning);
 
   let isOpen = false;
   let shown = "";
@@ -47,6 +53,12 @@ export function sentence(
     isOpen = wanted;
     attribute(explain, "aria-expanded", String(isOpen));
     meaning.hidden = !isOpen || explanations.length === 0;
+  }
+
+  function toggle(): void {
+    open(!isOpen);
+    if (isOpen) meaning.scrollIntoView({ block: "nearest" });
+    else explain.focus({ preventScroll: true });
   }
 
   function showServer(moment: Moment): void {
@@ -62,6 +74,8 @@ export function sentence(
 
   return {
     element,
+    get isOpen() { return !meaning.hidden; },
+    close: toggle,
     show(moment) {
       const text = toldAt(moment);
       showServer(moment);
