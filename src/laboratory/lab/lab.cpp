@@ -12,6 +12,7 @@
 #include "scenario/language/parse.h"
 #include "scenario/language/print.h"
 #include "scenario/language/scenario.h"
+#include "scenario/run/lesson.h"
 #include "scenario/run/run.h"
 
 namespace raft::lab {
@@ -49,6 +50,7 @@ struct Lab::Playing {
   struct Moment {  // after a call of Run::advance()
     std::uint32_t facts;
     Time time;
+    scenario::Spot spot;
   };
   std::vector<Moment> moments = {};
   Futures futures{scenario, seed};
@@ -81,7 +83,8 @@ std::string Lab::run(std::uint32_t facts) {
   while (!run.done() && recording.facts() < enough) {
     run.advance(&narrator);
     recording.advanced();
-    moments.push_back({static_cast<std::uint32_t>(recording.facts()), run.world().now()});
+    moments.push_back(
+        {static_cast<std::uint32_t>(recording.facts()), run.world().now(), run.spot()});
   }
   return "{\"over\":" + std::string(run.done() ? "true" : "false") +
          ",\"part\":" + (run.done() ? recording.finish(path, text) : recording.part(path, text)) +
@@ -106,6 +109,35 @@ std::string Lab::why(std::uint32_t place, std::string_view question) const {
                  {"understood", is.understood},
                  {"verdict", is.verdict},
                  {"answer", is.answer}});
+}
+
+// An event cannot be split, so the step follows all of its facts. It also follows what has happened
+// without a fact until that time.
+std::string Lab::spot(std::uint32_t place, Time time) const {
+  RAFT_ASSERT(playing_ && !playing_->moments.empty(), "the run has begun");
+  const std::vector<Playing::Moment>& moments = playing_->moments;
+  auto at = std::ranges::upper_bound(moments, place, {}, &Playing::Moment::facts);
+  if (at == moments.end()) --at;
+  while (at + 1 != moments.end() && at[1].facts == at->facts && at[1].time <= time) ++at;
+  Json out = {{"index", at->spot.step},
+              {"since", at->spot.since.count()},
+              {"time", std::max(time, at->time).count()},
+              {"facts", at->facts}};
+  if (at->spot.afterEvents && at->time >= time) out["afterEvents"] = *at->spot.afterEvents;
+  return textOf(out);
+}
+
+std::string Lab::judge(Arguments lesson) const {
+  RAFT_ASSERT(playing_, "a scenario is loaded");
+  const File file = fileOf(lesson);
+  const scenario::Read original = read(file);
+  RAFT_ASSERT(original.scenario, "a lesson of the course has no mistakes");
+  const auto attempt = scenario::Attempt::of(*original.scenario, file.text, playing_->scenario);
+  if (!attempt) return textOf({{"solved", nullptr}, {"objection", attempt.error()}});
+  scenario::Run run = attempt->run();
+  run.finish();
+  const auto [solved, objection] = attempt->verdictOf(run);
+  return textOf({{"solved", solved ? Json(solved->count()) : Json()}, {"objection", objection}});
 }
 
 std::string Lab::futures(Time from, std::string_view property, std::uint64_t first,

@@ -32,6 +32,10 @@ class Lab {
   std::string run(std::uint32_t facts);
   // Whether a condition of the scenario language holds after the fact at `place`, and why.
   std::string why(std::uint32_t place, std::string_view condition) const;
+  // Where a step must stand to act after the fact at `place`, and at `time`, which is no earlier.
+  std::string spot(std::uint32_t place, Time time) const;
+  // Takes a parsed lesson of the course, and judges the scenario as a version of it.
+  std::string judge(Arguments lesson) const;
   // Which of `count` futures (futures.h) violate a property.
   std::string futures(Time from, std::string_view property, std::uint64_t first,
                       std::uint64_t count);

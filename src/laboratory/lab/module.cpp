@@ -73,6 +73,16 @@ EXPORTED(why) const Text* why() {
   const auto place = static_cast<std::uint32_t>(its.number());
   return tell(lab().why(place, its.text()));
 }
+EXPORTED(spot) const Text* spot() {
+  Arguments its(given);
+  const auto place = static_cast<std::uint32_t>(its.number());
+  return tell(lab().spot(place, its.time()));
+}
+EXPORTED(judge) const Text* judge() {
+  const raft::lab::Lab& its = lab();
+  raft::countsOldEntries = false;  // as in the program, which has no faulty Raft
+  return tell(its.judge(Arguments(given)));
+}
 EXPORTED(futures) const Text* futures() {
   Arguments its(given);
   const raft::Time from = its.time();

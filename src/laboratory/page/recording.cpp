@@ -234,22 +234,19 @@ void Recording::noteNetwork(std::size_t place) {
   servers_[0].state = std::move(down);
 }
 
-// Equal messages on one link cannot be told apart: the first that was sent arrives first.
 void Recording::noteMessage(const Fact& fact, std::size_t place) {
-  const auto on = [&](const Envelope& envelope) -> std::vector<Flight>& {
-    return flying_[{envelope.from.value, envelope.to.value}];
-  };
+  const sim::Ticket& ticket = run_.world().ticket();
+  const auto idOf = [&](const Envelope& it) { return MessageId(it.from, it.to, ticket.number); };
   const auto land = [&](const Envelope& envelope, bool isLost) {
-    std::vector<Flight>& all = on(envelope);
-    const auto at = std::ranges::find(all, envelope, &Flight::envelope);
-    if (at == all.end()) return;  // handed in by the run's author
-    data_.flights.push_back({at->sent, place, isLost});
-    all.erase(at);
+    // A message that the run's author hands in was never sent.
+    if (const auto sent = flying_.extract(idOf(envelope))) {
+      data_.flights.push_back({sent.mapped(), place, isLost, ticket.due});
+    }
   };
   if (const auto* sent = fact.as<trace::MessageSent>()) {
-    on(sent->envelope).push_back({place, sent->envelope});
+    flying_[idOf(sent->envelope)] = place;
   } else if (const auto* copied = fact.as<trace::MessageDuplicated>()) {
-    on(copied->envelope).push_back({place, copied->envelope});
+    flying_[idOf(copied->envelope)] = place;
   } else if (const auto* delivered = fact.as<trace::MessageDelivered>()) {
     land(delivered->envelope, /*isLost=*/false);
   } else if (const auto* lost = fact.as<trace::MessageLost>()) {
@@ -259,6 +256,12 @@ void Recording::noteMessage(const Fact& fact, std::size_t place) {
 
 void Recording::advanced() {
   noteMachines();
+  for (; delays_ < run_.delayed().size(); ++delays_) {
+    const auto& [message, ticket] = run_.delayed()[delays_];
+    data_.delays.push_back({countAtEvent_, message.from.value - 1, message.to.value - 1,
+                            ticket.number, ticket.due.count()});
+  }
+  if (std::exchange(countAtEvent_, count_) != count_) data_.events.push_back(count_ - 1);
   for (; stepsDone_ < run_.stepsDone(); ++stepsDone_) {
     const scenario::Step& step = run_.scenario().steps[stepsDone_];
     data_.steps.push_back({count_ == 0 ? 0 : count_ - 1, step.at.line});
@@ -270,8 +273,9 @@ void Recording::advanced() {
 std::string Recording::finish(std::string_view path, std::string_view text) {
   advanced();
   story_.finish();
-  for (const auto& [link, all] : flying_) {
-    for (const Flight& flight : all) data_.flights.push_back({.sent = flight.sent});
+  for (const auto& [message, ticket] : run_.world().flights()) {
+    const std::size_t sent = flying_[{message.from, message.to, ticket.number}];
+    data_.flights.push_back({.sent = sent, .due = ticket.due});
   }
   return part(path, text);
 }
@@ -296,6 +300,7 @@ std::string Recording::part(std::string_view path, std::string_view text) {
   data.scenario = text;
   data.properties = properties();
   data.failures = all(result.failures);
+  for (const auto& [at, why] : result.impossible) data.impossible.push_back({at.line, why});
   for (const properties::Violation& each : run_.violations()) {
     if (each.earlier) data.earlier[properties::nameOf(each)] = each.earlier->count();
   }

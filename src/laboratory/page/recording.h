@@ -10,6 +10,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -50,10 +51,7 @@ class Recording : public trace::FactSink {
     Index applied = 0;     // by the state machine on the page
     kv::Tree<Command, Command> values = {};
   };
-  struct Flight {  // a message in flight
-    std::size_t sent;
-    Envelope envelope;
-  };
+  using MessageId = std::tuple<ServerId, ServerId, std::uint64_t>;  // its link and its number
 
   void noteState(ServerId server, std::size_t place);
   Json logPatch(const Log& before, const Log& now) const;
@@ -75,7 +73,9 @@ class Recording : public trace::FactSink {
   RunData data_;                               // since the last part
   std::uint64_t digest_ = 0xcbf29ce484222325;  // of the facts of all parts
   Index committed_ = 0;
-  std::map<std::pair<std::uint32_t, std::uint32_t>, std::vector<Flight>> flying_;  // by link
+  std::map<MessageId, std::size_t> flying_;  // each with the place where it was sent
+  std::size_t countAtEvent_ = 0;             // after the latest event
+  std::size_t delays_ = 0;
   std::size_t stepsDone_ = 0;
   Json answered_ = nullptr;                    // the latest answer
   std::size_t answeredAt_ = 0;                 // the number of changes then

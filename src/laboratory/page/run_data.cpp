@@ -42,8 +42,10 @@ Json itemJson(RunData::Change change) {
 }
 
 Json itemJson(RunData::Flight flight) {
-  if (!flight.end) return {flight.sent, nullptr, "underWay"};
-  return {flight.sent, *flight.end, flight.isLost ? "lost" : "arrives"};
+  Json out = {flight.sent, nullptr, "underWay"};
+  if (flight.end) out = {flight.sent, *flight.end, flight.isLost ? "lost" : "arrives"};
+  if (flight.due) out.push_back(flight.due->count());
+  return out;
 }
 
 template <class Item>
@@ -82,7 +84,10 @@ std::string runJson(RunData run) {
               {"notes", listJson(std::move(run.notes))},
               {"changes", listJson(std::move(run.changes))},
               {"flights", listJson(std::move(run.flights))},
+              {"delays", std::move(run.delays)},
+              {"events", std::move(run.events)},
               {"steps", std::move(run.steps)},
+              {"impossible", std::move(run.impossible)},
               {"failures", std::move(run.failures)},
               {"earlier", std::move(run.earlier)},
               {"texts", std::move(run.texts)},

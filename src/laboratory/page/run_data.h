@@ -37,6 +37,7 @@ struct RunData {
     std::size_t sent = 0;                 // a place
     std::optional<std::size_t> end = {};  // absent: the message is still under way
     bool isLost = false;
+    std::optional<Time> due = {};  // when it was to arrive; a foreign run does not tell
   };
   struct Foreign {
     std::vector<std::string> told = {};  // the keys of ServerState that the program reports
@@ -64,7 +65,10 @@ struct RunData {
 
   // Only of a simulated run.
   Json properties = Json::array();
+  Json delays = Json::array();
+  Json events = Json::array();
   Json steps = Json::array();
+  Json impossible = Json::array();
   Json failures = Json::array();
   Json earlier = Json::object();
   Json texts = Json::array();

@@ -142,7 +142,11 @@ void Progress::networkChanged(const trace::WorldChange& change) {
       }
     }
   } else if (const auto* changed = std::get_if<trace::LinkChanged>(&change)) {
-    oddLinks_[{changed->from, changed->to}] = changed->after;
+    trace::Link& known =
+        oddLinks_.try_emplace({changed->from, changed->to}, settings_.link).first->second;
+    // If it was down without being cut, it now passes the partition.
+    if (known.up && !changed->before.up) seen(changed->from).together.insert(changed->to);
+    known = changed->after;
   } else {
     partitioned_ = false;
     settings_.link.up = true;

@@ -20,7 +20,10 @@ void World::crash(ServerId id, Observer& observer, std::optional<std::uint64_t> 
   if (host.damage.torn != Index{0}) {
     observer.changed(now_, id, trace::TailTorn{host.damage.torn});
   }
-  for (const Envelope& message : host.waiting) observer.lost(now_, message, Lost::ReceiverDown);
+  for (const auto& [message, ticket] : host.waiting) {
+    ticket_ = ticket;
+    observer.lost(now_, message, Lost::ReceiverDown);
+  }
   host.waiting.clear();
   forgetReads(host, observer);
 }
@@ -55,7 +58,9 @@ void World::resume(ServerId id, Observer& observer) {
   RAFT_ASSERT(host.state == Host::State::Paused, "what resumes was paused");
   host.state = Host::State::Running;
   observer.changed(now_, id, trace::Resumed{roleOf(host.server)});
-  for (Envelope& message : host.waiting) messages_.push(at(now_), std::move(message), host.life);
+  for (auto& [message, ticket] : host.waiting) {
+    messages_.push(at(now_), std::move(message), ticket, host.life);
+  }
   host.waiting.clear();
   armDisk(host);
   if (host.slow) armMachine(host);
@@ -125,6 +130,7 @@ void World::loseDisk(ServerId id, Observer& observer) {
 }
 
 void World::give(ServerId id, const Input& request, Observer& observer) {
+  ticket_ = {};
   Host& host = hostFor(id, observer);
   if (host.state != Host::State::Running) return;
   stepServer(host, request, observer);
@@ -168,6 +174,51 @@ void World::heal(Observer& observer) {
   tellStart(observer);
   network_.heal();
   observer.changed(now_, 0, trace::Healed{});
+}
+
+// Observers hear of a link that a partition had taken down as of one that was cut.
+void World::heal(ServerId from, ServerId to, Observer& observer) {
+  Link up = network_.link(from, to);
+  if (!std::exchange(up.up, true)) setLink(from, to, up, observer);
+  if (network_.isUp(from, to)) return;
+  Link down = up;
+  down.up = false;
+  network_.join(from, to);
+  observer.changed(now_, 0, trace::LinkChanged{from, to, down, up});
+}
+
+std::vector<Flight> World::flights() const {
+  std::vector<Flight> all = messages_.all();
+  for (const Host& host : hosts_) all.insert(all.end(), host.waiting.begin(), host.waiting.end());
+  return all;
+}
+
+void World::withdraw(const Flight& flight) {
+  messages_.remove(flight);
+  std::erase(hosts_[flight.message.to.value - 1].waiting, flight);
+}
+
+void World::drop(const Flight& flight, Observer& observer) {
+  withdraw(flight);
+  observer.intervened(now_, Duration(0));
+  ticket_ = flight.ticket;
+  observer.lost(now_, flight.message, Lost::Chance);
+}
+
+void World::delay(const Flight& flight, Duration fromNow, Observer& observer) {
+  withdraw(flight);
+  observer.intervened(now_, fromNow);
+  ticket_ = {flight.ticket.number, now_ + fromNow};
+  if (fromNow != Duration(0)) {
+    return messages_.push(at(ticket_.due), Envelope(flight.message), ticket_);
+  }
+  Input message = flight.message;
+  receive(message, 0, observer);
+}
+
+void World::duplicate(const Flight& flight, Duration fromNow, Observer& observer) {
+  observer.intervened(now_, fromNow);
+  sendCopy(flight.message, at(now_ + fromNow), observer);
 }
 
 }  // namespace raft::sim

@@ -22,6 +22,20 @@ struct Moment {
   friend constexpr auto operator<=>(const Moment&, const Moment&) = default;
 };
 
+// What tells a message from an equal one, and when it is to arrive.
+struct Ticket {
+  std::uint64_t number = 0;  // on its link, from 1; a copy gets the next. 0: it has no sender
+  Time due = {};
+  bool operator==(const Ticket&) const = default;
+};
+
+// A message that has left its sender, and that its receiver has yet to handle.
+struct Flight {
+  Envelope message;
+  Ticket ticket;
+  bool operator==(const Flight&) const = default;
+};
+
 // Messages in flight, the earliest first: a heap of small events, and slots for the messages.
 class MessageQueue {
  public:
@@ -35,8 +49,10 @@ class MessageQueue {
   // When the next one arrives; {never} if there is none.
   Moment next() const { return heap_.empty() ? Moment{} : heap_.front().at; }
 
-  void push(Moment at, Envelope&& message, std::uint32_t life = 0) {
-    heap_.push_back({at, store(std::move(message)), life});
+  void push(Moment at, Envelope&& message, Ticket ticket = {}, std::uint32_t life = 0) {
+    const std::uint32_t slot = store(std::move(message));
+    tickets_[slot] = ticket;
+    heap_.push_back({at, slot, life});
     std::push_heap(heap_.begin(), heap_.end(), isLater);
   }
   // Removes the earliest event. Its message stays in its slot until release().
@@ -48,9 +64,27 @@ class MessageQueue {
   }
   // The Envelope in a slot, as an input. The reference is valid until the next push().
   Input& operator[](std::uint32_t slot) { return slots_[slot]; }
+  const Ticket& ticketOf(std::uint32_t slot) const { return tickets_[slot]; }
   void release(std::uint32_t slot) {
     slots_[slot] = Timeout{};  // frees the entries of the message
     free_.push_back(slot);
+  }
+
+  // The next two take time for each message, so they are for a person's actions.
+  std::vector<Flight> all() const {
+    std::vector<Flight> out;
+    out.reserve(heap_.size());
+    for (const Event& each : heap_) out.push_back({messageIn(each.slot), tickets_[each.slot]});
+    return out;
+  }
+  void remove(const Flight& flight) {
+    const auto found = std::ranges::find_if(heap_, [&](const Event& each) {
+      return tickets_[each.slot] == flight.ticket && messageIn(each.slot) == flight.message;
+    });
+    if (found == heap_.end()) return;
+    release(found->slot);
+    heap_.erase(found);
+    std::make_heap(heap_.begin(), heap_.end(), isLater);
   }
 
   bool operator==(const MessageQueue&) const = default;
@@ -58,8 +92,12 @@ class MessageQueue {
  private:
   static constexpr auto isLater = [](const Event& a, const Event& b) { return b.at < a.at; };
 
+  const Envelope& messageIn(std::uint32_t slot) const {
+    return *std::get_if<Envelope>(&slots_[slot]);
+  }
   std::uint32_t store(Envelope&& message) {
     if (free_.empty()) {
+      tickets_.emplace_back();
       slots_.emplace_back(std::move(message));
       return static_cast<std::uint32_t>(slots_.size()) - 1;
     }
@@ -71,6 +109,7 @@ class MessageQueue {
 
   std::vector<Event> heap_;
   std::vector<Input> slots_;
+  std::vector<Ticket> tickets_;  // by slot
   std::vector<std::uint32_t> free_;
 };
 

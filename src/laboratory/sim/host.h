@@ -13,6 +13,7 @@
 
 #include "raft/random.h"
 #include "raft/server.h"
+#include "sim/event_queue.h"
 #include "sim/state_machine.h"
 
 namespace raft::sim {
@@ -133,7 +134,7 @@ struct Host {
   WriteId durable = 0;                     // the last write of this life that is on `disk`
   std::vector<PendingWrite> writing = {};  // not durable yet, in order
   std::vector<Send> held = {};             // until the write on which they depend is durable
-  std::vector<Envelope> waiting = {};      // arrived while it was paused, in order
+  std::vector<Flight> waiting = {};        // arrived while it was paused, in order
   DiskFaults faults = {};
   DiskDamage damage = {};
   std::vector<Write> failed = {};  // any part of them may be on the disk

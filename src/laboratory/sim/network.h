@@ -54,6 +54,11 @@ class Network {
   // Ends all cuts and the partition. Latency and loss stay as they are.
   void heal();
 
+  // Lets one direction pass a partition. The rest of the partition stays.
+  void join(ServerId from, ServerId to) { together_[from.value - 1].insert(to); }
+
+  // The number of the next message or copy on this link.
+  std::uint64_t takeNumber(ServerId from, ServerId to) { return ++wire(from, to).messages; }
   // Decides the outcome of a message that is sent now: as arranged, otherwise at random.
   Carriage carry(ServerId from, ServerId to);
   // The next result of carry().
@@ -79,6 +84,7 @@ class Network {
   struct Wire {
     Link link;
     Random chance;
+    std::uint64_t messages = 0;           // so far, with their copies
     Time busyUntil = Time(0);             // with the messages that leave it
     std::vector<Carriage> arranged = {};  // of the next messages, in order
   };

@@ -156,22 +156,32 @@ void World::runUntil(Time limit, Observer& observer) {
   now_ = std::max(now_, limit);
 }
 
+void World::skipTo(Time time) {
+  RAFT_ASSERT(now_ <= time && time <= nextEvent().value_or(never), "time passes no event");
+  now_ = time;
+}
+
 void World::arrive(const MessageQueue::Event& event, Observer& observer) {
-  Input& input = messages_[event.slot];
+  ticket_ = messages_.ticketOf(event.slot);
+  receive(messages_[event.slot], event.life, observer);
+  messages_.release(event.slot);
+}
+
+// `life` is that of MessageQueue::Event.
+void World::receive(Input& input, std::uint32_t life, Observer& observer) {
   Envelope& message = *std::get_if<Envelope>(&input);
   Host& host = hosts_[message.to.value - 1];
-  const bool forgotten = event.life != 0 && event.life != host.life;  // it has crashed since
-  if (event.life == 0 && !network_.isUp(message.from, message.to)) {
+  const bool forgotten = life != 0 && life != host.life;  // it has crashed since
+  if (life == 0 && !network_.isUp(message.from, message.to)) {
     observer.lost(now_, message, Lost::LinkDown);
   } else if (forgotten || host.state == Host::State::Crashed) {
     observer.lost(now_, message, Lost::ReceiverDown);
   } else if (host.state == Host::State::Paused) {
-    host.waiting.push_back(std::move(message));
+    host.waiting.push_back({std::move(message), ticket_});
   } else {
     stepServer(host, input, observer);
     perform(host, observer);
   }
-  messages_.release(event.slot);
 }
 
 void World::ring(std::uint32_t owner, Observer& observer) {
@@ -306,6 +316,7 @@ void World::perform(Host& host, Observer& observer) {
 void World::transmit(Envelope&& message, Observer& observer) {
   const bool exists = 1 <= message.to.value && message.to.value <= size();
   RAFT_ASSERT(exists, "a server sends to servers of its cluster");
+  ticket_ = {network_.takeNumber(message.from, message.to), now_};
   observer.sent(now_, message);
   const bool arranged = network_.isArranged(message.from, message.to);
   Carriage carriage = network_.carry(message.from, message.to);
@@ -317,13 +328,16 @@ void World::transmit(Envelope&& message, Observer& observer) {
     if (carriage.lost || latest > usual) observer.intervened(now_, latest);
   }
   if (carriage.lost) return observer.lost(now_, message, *carriage.lost);
-  if (carriage.copyLatency) {
-    observer.duplicated(now_, message);
-    const Moment first = at(now_ + carriage.latency);
-    messages_.push(at(now_ + *carriage.copyLatency), Envelope(message));
-    return messages_.push(first, std::move(message));
-  }
-  messages_.push(at(now_ + carriage.latency), std::move(message));
+  const Moment arrival = at(now_ + carriage.latency);
+  const Ticket ticket = {ticket_.number, arrival.time};
+  if (carriage.copyLatency) sendCopy(message, at(now_ + *carriage.copyLatency), observer);
+  messages_.push(arrival, std::move(message), ticket);
+}
+
+void World::sendCopy(const Envelope& message, Moment arrival, Observer& observer) {
+  ticket_ = {network_.takeNumber(message.from, message.to), arrival.time};
+  observer.duplicated(now_, message);
+  messages_.push(arrival, Envelope(message), ticket_);
 }
 
 // Over a link with a bandwidth, the message arrives later. A lost one takes its time, too.

@@ -77,6 +77,11 @@ class World {
   // The result of the latest read, or ReadAsked while it waits. Absent: there was no read.
   const std::optional<trace::ReadDeed>& lastRead() const { return lastRead_; }
 
+  // The messages on the links, and those that wait at a paused server.
+  std::vector<Flight> flights() const;
+  // Of the message that an observer hears of now: sent, copied, delivered or lost.
+  const Ticket& ticket() const { return ticket_; }
+
   // The running leader with the highest term.
   std::optional<ServerId> leader() const;
 
@@ -86,6 +91,7 @@ class World {
   std::optional<Time> nextEvent() const;
   void step(Observer&);            // the next event. Requires one.
   void runUntil(Time, Observer&);  // all events at or before it; now() is then that time
+  void skipTo(Time);  // requires that no event is earlier; those at that time are still to come
   // Runs until holds(*this) is true after an event. Returns false if the time is over before.
   template <class Condition>
   bool runUntil(Time limit, Observer& observer, Condition holds) {
@@ -141,10 +147,16 @@ class World {
   void partition(std::vector<ServerSet> groups, Observer&);
   void setLink(ServerId from, ServerId to, const Link&, Observer&);  // one direction
   void heal(Observer&);
+  // Makes one direction work, whether it was cut or a partition has separated its ends.
+  void heal(ServerId from, ServerId to, Observer&);
   // Sets the outcome of the next message on this link (Network::arrange).
   void arrange(ServerId from, ServerId to, const Carriage& carriage) {
     network_.arrange(from, to, carriage);
   }
+  // These change one of flights(). After a delay of 0, it has arrived when the call returns.
+  void drop(const Flight&, Observer&);
+  void delay(const Flight&, Duration fromNow, Observer&);
+  void duplicate(const Flight&, Duration fromNow, Observer&);
 
   // Draws all random numbers from now on with this seed. Timeouts and messages that are under way
   // keep theirs.
@@ -183,6 +195,7 @@ class World {
 
   // world.cpp: events and the steps that they lead to.
   void arrive(const MessageQueue::Event&, Observer&);
+  void receive(Input& message, std::uint32_t life, Observer&);
   void ring(std::uint32_t owner, Observer&);
   void timeOut(Host&, Observer&);
   void finishWrites(Host&, Observer&);
@@ -193,6 +206,8 @@ class World {
   void handInSnapshot(Host&, const Compact& snapshot, Observer&);
   void perform(Host&, Observer&);
   void transmit(Envelope&&, Observer&);
+  void sendCopy(const Envelope&, Moment arrival, Observer&);
+  void withdraw(const Flight&);
   void queue(const Envelope&, Carriage&);
   void armTimer(Host&, Time earliest);
   void armDisk(Host&);
@@ -228,6 +243,7 @@ class World {
   std::optional<trace::ReadDeed> lastRead_ = {};
   Network network_;
   MessageQueue messages_;
+  Ticket ticket_ = {};
   Alarms alarms_;
   Scratch scratch_;
   Foreign* foreign_ = nullptr;

@@ -137,18 +137,26 @@ Form<std::vector<ArrangeMessages::One>> messageOutcomes() {
                  oneOrMore(outcome));
 }
 
+Form<std::vector<ChangeFlights::One>> messageFates() {
+  return tableOf("links to a change of one message, such as {A -> B: message 3 is lost}",
+                 &ChangeFlights::One::arrow, link(When::InTheRun), &ChangeFlights::One::fate,
+                 textual("a change of a message", parseMessageFate,
+                         [](const MessageFate& is) { return textOf(is); }));
+}
+
 Form<Heal> heal() {
-  return {"all",
-          [](Reading& in, const Value& value) {
-            if (!value.isNothing() && value.text != "all" && value.text != "true") {
-              in.wrong(value.at,
-                       "'heal' heals all links: expected `heal: all`, not {}; for single links, "
-                       "`mend: A -> B`",
-                       shown(value));
-            }
+  const Form<std::vector<Arrow>> links = oneOrMore(link(When::InTheRun));
+  return {"all, or links",
+          [=](Reading& in, const Value& value) {
+            if (value.isNothing() || value.text == "all" || value.text == "true") return Heal();
+            if (value.isSequence() || value.text.contains("->")) return Heal{links.read(in, value)};
+            in.wrong(value.at, "expected `heal: all`, or links such as `heal: A <-> B`, not {}",
+                     shown(value));
             return Heal();
           },
-          [](const Heal&, const ServerNames&) { return scalar("all"); }};
+          [=](const Heal& heal, const ServerNames& names) {
+            return heal.links.empty() ? scalar("all") : links.print(heal.links, names);
+          }};
 }
 
 Form<NameServers> name() {
@@ -204,6 +212,7 @@ std::vector<ActionField> allActions() {
       action("heal", heal()),
       action("network", &ChangeNetwork::patch, network(When::InTheRun)),
       action("message", &ArrangeMessages::links, messageOutcomes()),
+      action("in flight", &ChangeFlights::links, messageFates()),
       action("disk", &ChangeDisks::disks, diskFaults()),
       action("seed", &DrawAnew::seed, number("a seed (a whole number)")),
       action("note", &Note::text, remark),

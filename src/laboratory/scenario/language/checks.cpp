@@ -89,15 +89,15 @@ class Rehearsal {
     }
     if (cut_.size() != before) return;
     in_.wrong(at, "{} is {}{}", textOf(arrow, in_.scenario.names), up ? "not cut" : "cut already",
-              up && apart_ ? ": a partition ends with `heal: all`" : "");
+              up && apart_ ? ": `heal` also takes a link through a partition" : "");
   }
-  void perform(Position at, const Heal&) {
+  void perform(Position at, const Heal& heal) {
     if (knowsCuts_ && !apart_ && cut_.empty()) {
       in_.wrong(at, "no link is cut here, so there is nothing to heal");
     }
     cut_.clear();
-    knowsCuts_ = true;
-    apart_ = false;
+    knowsCuts_ = heal.links.empty();
+    apart_ = apart_ && !heal.links.empty();
   }
   void perform(Position at, const Partition& partition) {
     std::vector<Target> first = partition.groups[0];

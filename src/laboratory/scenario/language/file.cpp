@@ -232,6 +232,7 @@ std::vector<Field<Scenario>> allFields() {
       {"sessions", sessions,
        numberUpTo(1'000'000, "how many sessions there may be", "room for 1 to 1000000 sessions")},
       steps(),
+      {"skip impossible actions", &Scenario::skipsImpossible, onOrOff()},
       expectation("always", conditions(Moment::Any), &Scenario::always, Watch{}),
       expectation("never", forbiddenConditions(), &Scenario::always,
                   Watch{.never = true, .conditions = {}}),
@@ -314,6 +315,7 @@ void readFile(Reading& in, Contradictions contradictions) {
   checkTimes(in);
   // After a mistake in one part of the file, checks that involve several would mislead.
   if (in.mistakes.empty() && root.find("start")) checkStart(in);
+  if (in.scenario.skipsImpossible) contradictions = Contradictions::AreLeftToTheRun;
   if (in.mistakes.empty() && contradictions == Contradictions::AreMistakes) checkSteps(in);
   if (in.mistakes.empty()) checkSettings(in);
 }

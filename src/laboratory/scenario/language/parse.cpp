@@ -358,4 +358,36 @@ std::string textOf(const sim::Carriage& carriage) {
   return carriage.copyLatency ? out + " and its copy " + durationText(*carriage.copyLatency) : out;
 }
 
+Parsed<MessageFate> parseMessageFate(std::string_view text) {
+  using enum MessageFate::Kind;
+  Tokens in(text);
+  const std::uint64_t number = in.accept("message") ? parseCount(in.take()).value_or(0) : 0;
+  const auto later = [&](MessageFate::Kind kind) -> Parsed<MessageFate> {
+    const auto [time, wrong] = parseDuration(in.rest());
+    if (!time) return {{}, wrong};
+    return {MessageFate{number, kind, *time}};
+  };
+  if (number != 0) {
+    if (in.accept("arrives in")) return later(Arrives);
+    if (in.accept("gets a copy that arrives in")) return later(GetsCopy);
+    const bool isLost = in.accept("is lost");
+    if ((isLost || in.accept("arrives now")) && in.atEnd()) {
+      return {MessageFate{number, isLost ? IsLost : Arrives}};
+    }
+  }
+  return Wrong(
+      "'{}' is not a change of a message; expected its number on the link, as in `message 3 is "
+      "lost`, `message 3 arrives now`, `message 3 arrives in 1 s` or `message 3 gets a copy that "
+      "arrives in 40 ms`",
+      text);
+}
+
+std::string textOf(const MessageFate& fate) {
+  using enum MessageFate::Kind;
+  const std::string which = filled("message {} ", fate.number);
+  if (fate.kind == IsLost) return which + "is lost";
+  if (fate.kind == GetsCopy) return which + "gets a copy that arrives in " + durationText(fate.in);
+  return which + (fate.in == Duration(0) ? "arrives now" : "arrives in " + durationText(fate.in));
+}
+
 }  // namespace raft::scenario

@@ -93,6 +93,9 @@ std::string textOf(const DiskAction& action);
 // A message's outcome: "is lost", "takes 40 ms", "takes 2 ms and its copy 40 ms".
 Parsed<sim::Carriage> parseCarriage(std::string_view text);
 std::string textOf(const sim::Carriage& carriage);
+// "message 3 is lost", "… arrives now", "… arrives in 1 s", "… gets a copy that arrives in 40 ms".
+Parsed<MessageFate> parseMessageFate(std::string_view text);
+std::string textOf(const MessageFate& fate);
 // "5 % fast", "0.1 % slow", in parts of a million; below 0: slow.
 Parsed<std::int32_t> parseDrift(std::string_view text);
 std::string driftText(std::int32_t drift);

@@ -102,7 +102,9 @@ struct Cut {
   std::vector<Arrow> arrows;
   bool up = false;  // true: repair
 };
-struct Heal {};
+struct Heal {
+  std::vector<Arrow> links = {};  // empty: all
+};
 struct ChangeNetwork {
   NetworkPatch patch;
 };
@@ -110,6 +112,19 @@ struct ArrangeMessages {  // message: {A -> B: is lost}
   struct One {
     Arrow arrow;
     std::vector<sim::Carriage> next;  // of the next messages, in order
+  };
+  std::vector<One> links;
+};
+struct MessageFate {  // message 3 arrives in 1 s
+  enum class Kind : std::uint8_t { IsLost, Arrives, GetsCopy };
+  std::uint64_t number = 0;  // sim::Ticket
+  Kind kind = Kind::IsLost;
+  Duration in = Duration(0);  // from now until it, or its copy, arrives
+};
+struct ChangeFlights {  // in flight: {A -> B: message 3 is lost}
+  struct One {
+    Arrow arrow;
+    MessageFate fate;
   };
   std::vector<One> links;
 };
@@ -146,7 +161,7 @@ struct Written : Position {
 struct AnyAction {
   using Kinds = std::variant<Propose, ReadKey, ChangeMembers, ServerAction, ChangeDisks, Partition,
                              Cut, Heal, ChangeNetwork, ArrangeMessages, Note, NameServers, Expect,
-                             AskWhy, Watch, TransferLeadership, DrawAnew, Suspect>;
+                             AskWhy, Watch, TransferLeadership, DrawAnew, Suspect, ChangeFlights>;
 };
 
 struct Action {
@@ -163,6 +178,8 @@ struct Step {
   std::optional<Time> time = {};
   std::optional<Duration> after = {};
   Duration spread = Duration(0);  // of a range for `time` or `after`: the seed draws the rest
+  // It acts after so many events of its instant, counted from the previous step. Absent: after all.
+  std::optional<std::uint64_t> afterEvents = {};
   std::optional<DurationRange> every = {};
   std::vector<Condition> eachTime = {};  // when these begin to hold, and `after` has passed
   std::vector<Condition> when = {};
@@ -232,8 +249,9 @@ struct Scenario {
   const sim::Rules* rules = nullptr;   // not in the file: your own rules, instead of the store
   std::vector<ArrowPatch> links = {};  // that differ from world.link, from the start
   std::vector<Step> steps = {};
-  std::vector<Action> atEnd = {};                   // the file's own `expect`
-  std::vector<Action> always = {};                  // its `always` and `never`
+  bool skipsImpossible = false;     // an impossible action is told, and the run goes on
+  std::vector<Action> atEnd = {};   // the file's own `expect`
+  std::vector<Action> always = {};  // its `always` and `never`
   std::vector<properties::Property> violates = {};  // the properties that this run must violate
   Written violatesAt = {};
   std::optional<Time> until = {};  // absent: untilAfterLastStep after the last step

@@ -45,6 +45,7 @@ const std::vector<Field<Step>>& timingFields() {
       {"each time", &Step::eachTime, conditions(Moment::One)},
       {"when", &Step::when, conditions(Moment::One)},
       drawn("after", &Step::after),
+      {"after events", &Step::afterEvents, number("a number of events")},
       {"within", &Step::within, positive(duration())}};
   return all;
 }
@@ -67,6 +68,12 @@ void checkStepKeys(Reading& in, const Value& value, const Step& step) {
   const Value* span = value.find("for");
   if (within && !waits) {
     in.wrong(within->at, "'within' limits how long 'when' waits, and this step has no 'when'");
+  }
+  if (const Value* events = value.find("after events");
+      events && (step.repeats() || !(value.find("at") || value.find("after")))) {
+    in.wrong(events->at,
+             "'after events' names a place within the time of `at` or `after`: expected "
+             "one of these in a step that does not repeat");
   }
   if (until && !watches) {
     in.wrong(until->at, "'until' ends what 'always' and 'never' watch, and this step has neither{}",
@@ -168,7 +175,7 @@ Value printStep(const Step& step, const ServerNames& names) {
 void checkOrder(Reading& in, Position at, const Step& step, const Step& earlier) {
   const DurationRange is = step.timeRange();
   const DurationRange before = earlier.timeRange();
-  if (is.most >= before.most) return;
+  if (is.most >= (in.scenario.skipsImpossible ? before.least : before.most)) return;
   const std::string sentence = filled("steps happen in the order of the file: {}", rangeText(is));
   if (is.most < before.least) {
     return in.wrong(at, "{} is before the {} of line {}", sentence, rangeText(before),
@@ -201,7 +208,7 @@ void checkWatches(Reading& in, const Value& value, const Step& step,
 
 std::vector<std::string> stepKeys() {
   std::vector<std::string> out = {"at",     "when", "after", "every", "each time",
-                                  "within", "as",   "until", "for"};
+                                  "within", "as",   "until", "for",   "after events"};
   for (const auto& each : actionFields()) out.emplace_back(each.key);
   return out;
 }

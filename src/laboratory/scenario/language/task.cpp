@@ -108,7 +108,7 @@ bool allows(const Task& task, std::string_view kind) {
     return std::ranges::count(task.allowed, word) != 0;
   };
   return task.allowed.empty() || has(kind) || (kind == cutOneWay && has("cut")) ||
-         (kind == "mend" && has("heal"));
+         (kind == "mend" && has("heal")) || (kind == "in flight" && has("message"));
 }
 
 std::vector<std::string> allowedKinds(const Task& task) {

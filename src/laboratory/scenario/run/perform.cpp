@@ -249,10 +249,17 @@ struct Run::Doing {
     }
     world.partition(std::move(groups), run);
   }
-  void operator()(const Heal&) {
+  void operator()(const Heal& action) {
     const auto is = [&](const Ends& link) { return isCut(link); };
     if (std::ranges::none_of(allLinks(), is)) return refuse("no link is cut");
-    world.heal(run);
+    if (action.links.empty()) return world.heal(run);
+    Links links;
+    for (const Arrow& arrow : action.links) {
+      std::ranges::copy_if(linksOf(arrow), std::back_inserter(links), is);
+    }
+    if (links.empty()) refuse("these links work");
+    if (!cannot.empty()) return;
+    for (const auto& [from, to] : links) world.heal(from, to, run);
   }
 
   // The links that an arrow means. `others` are the servers that do not stand at the other end.
@@ -326,6 +333,32 @@ struct Run::Doing {
     }
   }
 
+  void operator()(const ChangeFlights& action) {
+    for (const auto& [arrow, fate] : action.links) {
+      const Links links = linksOf(arrow);
+      if (links.size() != 1) refuse("a message is on one link: expected one such as A -> B");
+      if (!cannot.empty()) return;
+      change(links.front(), fate);
+    }
+  }
+  void change(const Ends& link, const MessageFate& fate) {
+    const std::vector<sim::Flight> flights = world.flights();
+    const auto flight = std::ranges::find_if(flights, [&](const sim::Flight& each) {
+      return each.message.from == link.from && each.message.to == link.to &&
+             each.ticket.number == fate.number;
+    });
+    if (flight == flights.end()) {
+      return refuse("message % from % to % is not in flight", fate.number, link.from, link.to);
+    }
+    tell("On the link from % to %, %", link.from, link.to, textOf(fate));
+    switch (fate.kind) {
+      case MessageFate::Kind::IsLost: return world.drop(*flight, run);
+      case MessageFate::Kind::Arrives:
+        return world.delay(run.delayed_.emplace_back(*flight), fate.in, run);
+      case MessageFate::Kind::GetsCopy: return world.duplicate(*flight, fate.in, run);
+    }
+  }
+
   void operator()(const DrawAnew& action) {
     world.reseed(action.seed);
     run.drawFrom(action.seed);
@@ -356,10 +389,13 @@ void Run::act(const Step& step, const Action& action) {
   action.what.visit(doing);
   if (step.as && !doing.acted.empty()) doing.bind(*step.as, doing.acted);
   if (doing.cannot.empty()) return;
-  if (step.repeats()) {
-    return say("Skipped '" + textOf(action, scenario_->names) + "': " + doing.cannot);
-  }
-  if (options_.skipsImpossible) {
+  const auto tellSkipped = [&] {
+    say("Skipped '" + textOf(action, scenario_->names) + "': " + doing.cannot);
+  };
+  if (step.repeats()) return tellSkipped();
+  result_.impossible.push_back({action.at, doing.cannot});
+  if (scenario_->skipsImpossible) tellSkipped();
+  if (scenario_->skipsImpossible || options_.skipsImpossible) {
     chance_ = chance;  // the rest of the run continues as if the step did not exist
     return skipped_.push_back(next_);
   }

@@ -188,7 +188,7 @@ void Run::advance(trace::Narrator* narrator) {
     return breakOff(step.at, "this step is at " + rangeText(step.timeRange()),
                     "the previous step was done at " + durationText(world_.now()));
   }
-  if (eventBefore(std::min(due, last))) return;
+  if (due <= last ? eventBefore(step, due) : eventBefore(last)) return;
   if (due <= last) return perform(step);
   if (options_.until) return conclude();  // ended by an option
   breakOff(step.at, "this step, at " + durationText(due) + ", is reached",
@@ -199,7 +199,7 @@ void Run::advanceByStep(trace::Narrator* narrator) {
   const Step* step = next_ == scenario_->steps.size() ? nullptr : &scenario_->steps[next_];
   const bool looks = !watches_.empty() || !repetitions_.empty() || !measured_.empty() ||
                      followsTask() || options_.rules ||
-                     (step && (step->repeats() || !step->when.empty()));
+                     (step && (step->repeats() || !step->when.empty() || step->afterEvents));
   if (setUp_ && !broken_ && !looks) {
     narrator_ = narrator;
     const Time end = std::min(step ? timeOf(*step) : ownEnd(), fixedEnd());
@@ -215,9 +215,17 @@ void Run::advanceByStep(trace::Narrator* narrator) {
 
 // A step is impossible, so the run ends.
 void Run::breakOff(Position at, std::string expected, std::string instead) {
+  if (scenario_->skipsImpossible) return skipStep(at, instead);
   ++result_.expectations;
   fail(at, std::move(expected), std::move(instead));
   broken_ = true;
+}
+
+void Run::skipStep(Position at, const std::string& why) {
+  result_.impossible.push_back({at, why});
+  say(filled("Skipped the step in line {}: {}", scenario_->steps[next_].at.line, why));
+  skipped_.insert(skipped_.end(), scenario_->steps[next_].actions.size(), next_);
+  endStep();
 }
 
 // The end that is known before the run. Otherwise, it depends on the last step.
@@ -233,17 +241,39 @@ bool Run::eventBefore(Time limit) {
   return true;
 }
 
+// The same for a step that is due at that time.
+bool Run::eventBefore(const Step& step, Time due) {
+  if (!step.afterEvents) return eventBefore(due);
+  if (world_.now() < due) {
+    if (eventBefore(due - Duration(1))) return true;
+    world_.skipTo(due);
+  }
+  return eventsNow() < *step.afterEvents && eventBefore(due);
+}
+
 bool Run::worldEventBefore(Time limit) {
   const std::optional<Time> next = world_.nextEvent();
   const bool some = next && *next <= limit;
   if (next && *next > world_.now()) endWatches(some ? *next : limit + Duration(1));
   if (some) {
     world_.step(*this);
+    countEvent();
     lookAround();
   } else if (limit > world_.now()) {
     world_.runUntil(limit, *this);
   }
   return some;
+}
+
+void Run::countEvent() {
+  counted_ = eventsNow() + 1;
+  countedAt_ = world_.now();
+}
+
+Spot Run::spot() const {
+  const Time now = world_.now();
+  const bool hasMore = world_.nextEvent() == now || (!due_.empty() && due_.begin()->first == now);
+  return {next_, stepDone_, hasMore ? std::optional(eventsNow()) : std::nullopt};
 }
 
 // Performs all other events of this instant.
@@ -284,6 +314,7 @@ void Run::giveUp(const Step& step) {
   if (step.held != Duration(0)) {
     wanted += (late ? ", and then for " : " for ") + durationText(step.held);
   }
+  if (scenario_->skipsImpossible) return skipStep(condition.at, "it waited in vain for " + wanted);
   result_.expectations += step.when.size();
   fail(condition.at, wanted,
        all ? "it holds since " + durationText(*heldSince_) : insteadOf(condition, now),
@@ -298,10 +329,15 @@ void Run::perform(const Step& step) {
   }
   if (broken_) return;
   lookAround();
+  endStep();
+}
+
+void Run::endStep() {
   stepDone_ = world_.now();
+  counted_ = 0;
   heldSince_.reset();
   baseline_ = baselineOf(world_, happenings_);
-  if (step.spread != Duration(0)) (void)times_.next();
+  if (scenario_->steps[next_].spread != Duration(0)) (void)times_.next();
   ++next_;
 }
 
@@ -374,6 +410,7 @@ void Run::repeat() {
   const Due due = due_.begin()->second;
   due_.erase(due_.begin());
   ++repeated_;
+  countEvent();
   const Step& step = scenario_->steps[repetitions_[due.repetition].step];
   atThisTime_ = lastRepeated_ == world_.now() ? atThisTime_ + 1 : 1;
   lastRepeated_ = world_.now();

@@ -58,8 +58,9 @@ struct Failure {
 struct Result {
   std::vector<Failure> failures = {};
   std::vector<properties::Violation> violations = {};  // without those that the scenario requires
-  std::uint64_t expectations = 0;                      // the number of those checked
-  std::uint64_t stepsLeft = 0;                         // that the run did not reach
+  std::vector<Mistake> impossible = {};  // the actions of single steps, skipped or not, and why
+  std::uint64_t expectations = 0;        // the number of those checked
+  std::uint64_t stepsLeft = 0;           // that the run did not reach
   std::uint64_t events = 0;
   std::uint64_t seed = 0;
   Time end = Time(0);
@@ -70,6 +71,13 @@ struct Result {
   std::string tooLarge = {};
 
   bool passed() const { return failures.empty() && violations.empty(); }
+};
+
+// Where a new step must stand in the scenario to act at the present moment of a run.
+struct Spot {
+  std::size_t step = 0;                           // its place among the steps
+  Time since = {};                                // when the step before it was done
+  std::optional<std::uint64_t> afterEvents = {};  // if more events of this instant are to come
 };
 
 class Run : private trace::Observers<Run> {
@@ -105,6 +113,8 @@ class Run : private trace::Observers<Run> {
   // The number of completed steps, which is the place of the next one.
   std::size_t stepsDone() const { return next_; }
 
+  Spot spot() const;
+
   const sim::World& world() const { return world_; }
   const Scenario& scenario() const { return *scenario_; }
   const trace::Names& names() const { return names_; }
@@ -125,8 +135,10 @@ class Run : private trace::Observers<Run> {
   bool isMeasuring() const;
   // The requests that count for a measure of requests, in order of time.
   std::vector<Request> requestsOf(const Measured& measured) const;
-  // With RunOptions::skipsImpossible: the places of the steps with an impossible action.
+  // The places of the steps with a skipped action, once for each.
   const std::vector<std::size_t>& skipped() const { return skipped_; }
+  // The messages whose arrival a step has changed, each as it was before that change.
+  const std::vector<sim::Flight>& delayed() const { return delayed_; }
 
  private:
   // The run observes its world for the checkers, and for others if they are needed.
@@ -191,9 +203,14 @@ class Run : private trace::Observers<Run> {
   void drawFrom(std::uint64_t seed);
   void setUp();
   bool eventBefore(Time limit);
+  bool eventBefore(const Step&, Time due);
   bool worldEventBefore(Time limit);
+  void countEvent();
+  std::uint64_t eventsNow() const { return countedAt_ == world_.now() ? counted_ : 0; }
   void settle();
   void waitFor(const Step&);
+  void skipStep(Position at, const std::string& why);
+  void endStep();
   void giveUp(const Step&);
   void perform(const Step&);
   void breakOff(Position at, std::string expected, std::string instead);
@@ -264,9 +281,11 @@ class Run : private trace::Observers<Run> {
 
   bool setUp_ = false;
   bool done_ = false;
-  bool broken_ = false;                 // a step was impossible, so the run ends
-  std::size_t next_ = 0;                // the next step
-  Time stepDone_ = Time(0);             // the time of the previous step
+  bool broken_ = false;        // a step was impossible, so the run ends
+  std::size_t next_ = 0;       // the next step
+  Time stepDone_ = Time(0);    // the time of the previous step
+  std::uint64_t counted_ = 0;  // the events at `countedAt_` since the previous step
+  Time countedAt_ = Time(0);
   std::optional<Time> heldSince_ = {};  // the conditions of the next step
   Baseline baseline_ = {};              // then
   std::vector<Repetition> repetitions_ = {};
@@ -277,6 +296,7 @@ class Run : private trace::Observers<Run> {
   Time lastWatchEnds_ = Time(0);
   std::vector<properties::Property> violationsTold_ = {};
   std::vector<std::size_t> skipped_ = {};
+  std::vector<sim::Flight> delayed_ = {};
   std::vector<Measured> measured_ = {};
   std::optional<Time> measuresEnded_ = {};  // see endMeasures()
   Tally tally_;
