@@ -15,8 +15,7 @@ set(RAFTLAB_BUILD_SERVER ${server} CACHE STRING
     "Build raftlab-server (needs the runtime, CLI11, Lua 5.1): ON, OFF, or AUTO")
 option(RAFTLAB_BUILD_TESTS "Build the tests (needs GoogleTest)" OFF)
 option(RAFTLAB_BUILD_BENCH "Build the benchmarks (needs Google Benchmark)" OFF)
-option(RAFTLAB_BUILD_LAB "Build the lab with everything else (needs clang 22 for WebAssembly)" OFF)
-option(RAFTLAB_CODEMIRROR "Edit scenarios in the lab with CodeMirror (needs npm)" OFF)
+option(RAFTLAB_BUILD_LAB "Build the lab with everything else (needs clang 22 and npm)" OFF)
 option(RAFTLAB_INSTALL "Build all libraries and install them with a project that adds this one" OFF)
 
 # A project that adds this one builds only the libraries that it links, and installs none.

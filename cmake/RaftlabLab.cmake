@@ -3,7 +3,7 @@
 #
 #   core.wasm  the core, compiled by clang 22 for WebAssembly, as one source a floor; a lesson can
 #              switch off the rule that tests/mutants/commit-of-earlier-term.patch leaves out
-#   page.js    the script of the page
+#   page.js    the script of the page, with CodeMirror from npm
 #   worker.js  that of its worker, which calls the core, and reads YAML with the package `yaml`
 #   start.js   begins with LICENSE and NOTICE, and unpacks both scripts
 #   hashes     of start.js and page.js
@@ -36,17 +36,9 @@ if(CMAKE_SCRIPT_MODE_FILE)
   include("${CMAKE_CURRENT_LIST_DIR}/RaftlabBundle.cmake")
   set(ENV{NODE_PATH} "/usr/share/nodejs:${CODEMIRROR}")  # where Debian's packages are, and npm's
   set(ui "${SOURCES}/laboratory/page/ui")
-  if(CODEMIRROR)
-    # A copy of the page's sources, in which the field for the scenario's text is another one.
-    set(ui "${WRITTEN}/ui")
-    file(REMOVE_RECURSE "${ui}")
-    file(COPY "${SOURCES}/laboratory/page/ui/" DESTINATION "${ui}" PATTERN field.ts EXCLUDE)
-    file(COPY "${SOURCES}/laboratory/lab/codemirror/" DESTINATION "${ui}")
-  endif()
   bundled(worker "${SOURCES}/laboratory/lab/ui/worker.ts")
   bundled(page "${ui}/lab.ts")
-  bundled(start "${SOURCES}/laboratory/page/ui/start.ts")
-  file(REMOVE_RECURSE "${WRITTEN}/ui")
+  bundled(start "${ui}/start.ts")
   # This script alone stands in the page as readable text.
   file(READ "${SOURCES}/../LICENSE" license)
   file(READ "${SOURCES}/../NOTICE" notices)
@@ -130,23 +122,7 @@ add_custom_command(
   COMMENT "Linking lab/core.wasm"
   VERBATIM)
 
-# raftlab_lab_scripts(<folder> [<packages>]): writes them there. With npm's packages, a person edits
-# scenarios with CodeMirror.
-file(GLOB_RECURSE scripts CONFIGURE_DEPENDS src/laboratory/page/ui/*.ts src/laboratory/lab/ui/*.ts
-                                            src/laboratory/lab/codemirror/editing/*.ts)
-function(raftlab_lab_scripts folder)
-  add_custom_command(
-    OUTPUT "${folder}/page.js" "${folder}/worker.js" "${folder}/start.js" "${folder}/hashes"
-    COMMAND "${CMAKE_COMMAND}" "-DESBUILD=${ESBUILD}" "-DSOURCES=${PROJECT_SOURCE_DIR}/src"
-            "-DWRITTEN=${folder}" "-DCODEMIRROR=${ARGN}" -P "${CMAKE_CURRENT_FUNCTION_LIST_FILE}"
-    DEPENDS "${CMAKE_CURRENT_FUNCTION_LIST_FILE}"
-            "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/RaftlabBundle.cmake" ${scripts} ${ARGN}
-            "${PROJECT_SOURCE_DIR}/LICENSE" "${PROJECT_SOURCE_DIR}/NOTICE"
-    COMMENT "Bundling the lab"
-    VERBATIM)
-endfunction()
-
-# Packages of npm, for RAFTLAB_CODEMIRROR and its test alone.
+# The editor's packages.
 set(codemirror "${objects}/codemirror")
 set(packages "${codemirror}/node_modules")
 set(locked "${PROJECT_SOURCE_DIR}/src/laboratory/lab/codemirror")
@@ -162,26 +138,17 @@ add_custom_command(
   COMMENT "Installing CodeMirror from npm"
   VERBATIM)
 
-if(RAFTLAB_CODEMIRROR)
-  raftlab_lab_scripts("${folder}" "${packages}")
-else()
-  raftlab_lab_scripts("${folder}")
-endif()
+file(GLOB_RECURSE scripts CONFIGURE_DEPENDS src/laboratory/page/ui/*.ts src/laboratory/lab/ui/*.ts)
+add_custom_command(
+  OUTPUT "${folder}/page.js" "${folder}/worker.js" "${folder}/start.js" "${folder}/hashes"
+  COMMAND "${CMAKE_COMMAND}" "-DESBUILD=${ESBUILD}" "-DSOURCES=${PROJECT_SOURCE_DIR}/src"
+          "-DWRITTEN=${folder}" "-DCODEMIRROR=${packages}" -P "${CMAKE_CURRENT_LIST_FILE}"
+  DEPENDS "${CMAKE_CURRENT_LIST_FILE}" "${CMAKE_CURRENT_LIST_DIR}/RaftlabBundle.cmake" ${scripts}
+          "${packages}" "${PROJECT_SOURCE_DIR}/LICENSE" "${PROJECT_SOURCE_DIR}/NOTICE"
+  COMMENT "Bundling the lab"
+  VERBATIM)
 add_custom_target(lab DEPENDS "${folder}/core.wasm" "${folder}/page.js")
 
-# For the test of the option: a program whose lab has CodeMirror, whatever the option says.
-set(tested "${codemirror}/share/raftlab/lab")
-raftlab_lab_scripts("${tested}" "${packages}")
-add_custom_target(
-  lab_with_codemirror
-  COMMAND "${CMAKE_COMMAND}" -E copy "${folder}/core.wasm" "${tested}"
-  COMMAND "${CMAKE_COMMAND}" -E copy $<TARGET_FILE:raftlab> "${codemirror}"
-  # The program knows its installation by the scenarios.
-  COMMAND "${CMAKE_COMMAND}" -E create_symlink "${PROJECT_SOURCE_DIR}/scenarios"
-          "${codemirror}/share/raftlab/scenarios"
-  DEPENDS "${folder}/core.wasm" "${tested}/page.js"
-  VERBATIM)
-add_custom_target(codemirror DEPENDS "${packages}")
 # Only if it was built.
 install(CODE "set(lab [[${folder}]])")
 install(SCRIPT "${CMAKE_CURRENT_LIST_DIR}/lab-is-built.cmake")

@@ -165,10 +165,6 @@ endif()
 # The lab: the core as WebAssembly, and its page in a browser.
 if(TARGET raftlab)
   file(GLOB subjects CONFIGURE_DEPENDS tests/lab/*.test.mjs)
-  if(RAFTLAB_CODEMIRROR)
-    # The others write into a plain text area.
-    list(FILTER subjects INCLUDE REGEX "/(codemirror|core|write)\\.")
-  endif()
   foreach(subject IN LISTS subjects)
     get_filename_component(name "${subject}" NAME_WE)
     set(tier SLOW)

@@ -89,7 +89,7 @@ configure_tests() {
   case $preset/$1 in
     release/all | release/thorough) if [[ -z $(missing name lab) ]]; then lab=ON; fi ;;
   esac
-  configure "$preset" -DRAFTLAB_BUILD_TESTS=ON -DRAFTLAB_CODEMIRROR=OFF \
+  configure "$preset" -DRAFTLAB_BUILD_TESTS=ON \
     -DRAFTLAB_BUILD_{RUNTIME,SERVER}="$parts" "-DRAFTLAB_BUILD_LAB=$lab"
 }
 

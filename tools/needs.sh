@@ -67,7 +67,6 @@ bare  debootstrap         /usr/sbin/debootstrap    debootstrap
 arm64,vm mmdebstrap       mmdebstrap               mmdebstrap
 vm    qemu-system-x86     qemu-system-x86_64       QEMU for x86-64
 vm    e2fsprogs           /sbin/mke2fs             mke2fs
-codemirror npm            npm                      npm
 cache ccache              ccache                   ccache
 dev   strace              strace                   strace
 dev   shellcheck          shellcheck               ShellCheck
@@ -86,8 +85,8 @@ dev   rsync               rsync                    rsync
 dev   openssh-client      ssh                      OpenSSH's client
 dev   chromium-headless-shell chromium-headless-shell Chromium
 dev   firefox-esr         firefox-esr              Firefox ESR
-dev,lint,peers nodejs     node                     Node.js 26 or later
-dev,lint,peers npm        npm                      npm
+dev,lab,lint,peers nodejs node                     Node.js 26 or later
+dev,lab,lint,peers npm    npm                      npm
 dev   python3-celery      module:celery            Celery 5
 dev   python3-rq          module:rq                RQ 1.13
 dev   python3-django-redis module:django_redis     django-redis 5.2

@@ -198,7 +198,7 @@ need() {
   if [[ $1 == base || $1 == server ]]; then need_to_build "$@"; else install_missing "$@"; fi ||
     return
   if [[ " $* " == *" clang "* ]]; then CXX=clang++-22 check_compiler || return; fi
-  if [[ " $* " =~ \ (dev|lint|peers)\  ]]; then check_node; fi
+  if [[ " $* " =~ \ (dev|lab|lint|peers)\  ]]; then check_node; fi
 }
 
 need_to_build() {
@@ -239,7 +239,8 @@ check_compiler() {
 
 check_node() {
   if ! is_older node 26 0 || upgrade node; then return; fi
-  say "the tests need Node.js 26 or later, and this is $(version_of node). $HOW_TO_UPGRADE"
+  say "the lab and the tests need Node.js 26 or later, and this is $(version_of node)." \
+    "$HOW_TO_UPGRADE"
   return 1
 }
 

@@ -44,6 +44,9 @@ SCRIPTS = (".ts", ".mjs", ".js")
 CODE = CPP + SCRIPTS + (".css", ".py", ".sh", ".cmake", "CMakeLists.txt", "raftlab", "dev", "run")
 TEXT = CODE + (".md", ".json", ".yaml", ".yml", ".in", ".txt", ".html")
 PAGE = "src/laboratory/page/ui/"
+# Only the lab has these files, so a replay needs no npm.
+EDITOR = (f"{PAGE}editing/field.ts", f"{PAGE}editing/look.ts")
+EDITOR_PACKAGES = ("@codemirror/", "@lezer/")
 STANDARD_FOLDERS = "bin boot dev etc home lib media mnt opt proc root run sbin srv sys tmp usr var"
 
 
@@ -158,10 +161,10 @@ def page_folder(path: str) -> str:
 
 
 def check_imports(path: str, text: str, _code: str) -> Iterator[tuple[int, str, str]]:
-    """The page imports its own files, and nothing imports the page."""
+    """The page imports its own files and the editor's packages, and nothing imports the page."""
     for line, name, file in imports(path, text):
         if path.startswith(PAGE):
-            if file is None:
+            if file is None and not (path in EDITOR and name.startswith(EDITOR_PACKAGES)):
                 yield line, f'"{name}" in {PAGE}', f'a file of {PAGE}, such as "../drawing/dom"'
         elif "page/ui/" in name:
             yield line, f'"{name}"', f"nothing outside imports {PAGE}"

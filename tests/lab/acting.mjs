@@ -18,7 +18,14 @@ export async function textOf(page) {
   const area = page.getByRole("textbox", { name: "Text of the scenario" });
   if (await area.isHidden()) await page.keyboard.press("e");
   await drawn(page);
-  const text = await area.inputValue();
+  // The editor draws only the lines in view, but copies all.
+  await area.press("Control+a");
+  const text = await area.evaluate((element) => {
+    const clipboardData = new DataTransfer();
+    element.dispatchEvent(new ClipboardEvent("copy", { clipboardData, bubbles: true }));
+    return clipboardData.getData("text/plain");
+  });
+  await area.press("ArrowLeft");
   await area.press("Escape");
   return text;
 }

@@ -1,10 +1,7 @@
-// The scenario's text in CodeMirror, as with the option RAFTLAB_CODEMIRROR.
+// The scenario's text in CodeMirror.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
 import { test } from "node:test";
-import { folder, isAccessible, open } from "../page/support.mjs";
+import { isAccessible, open } from "../page/support.mjs";
 import { choose, done, server } from "./acting.mjs";
 import { writeLab } from "./page.mjs";
 
@@ -59,18 +56,4 @@ test("a letter replaces several lines", async () => {
   }
   await page.locator(".cm-line").first().filter({ hasText: "# A leads term 1" }).waitFor();
   await page.close();  // without a complaint of the content security policy
-});
-
-test("tsc finds no mistake", () => {
-  const [ui, codemirror] =
-    ["src/laboratory/page/ui", "src/laboratory/lab/codemirror"].map((each) => resolve(each));
-  const packages = join(dirname(process.env.RAFTLAB), "node_modules", "*");
-  const project = join(folder, "tsconfig.json");
-  writeFileSync(project, JSON.stringify({ extends: join(ui, "tsconfig.json"), include: [codemirror],
-    compilerOptions: { rootDirs: [ui, codemirror], paths: { "*": [packages] }, skipLibCheck: true },
-  }));
-  const tsc = join(process.env.PACKAGES, "node_modules", "typescript", "bin", "tsc");
-  const { status, stdout, stderr } = spawnSync(process.execPath, [tsc, "--project", project],
-    { encoding: "utf8" });
-  assert.equal(status, 0, stdout + stderr);
 });

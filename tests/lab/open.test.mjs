@@ -68,8 +68,6 @@ test("an opened file can be changed, and a link carries the changes", async () =
   await area.fill(text.replace("[A, B]", "[A, B, C]"));
   await server(page, "C").waitFor();
   const hash = await linkOf(page);
-  // Another scenario discards an edit that is not yet played.
-  await area.fill("servers: 9\n");
   await choose(page, "One stable leader");
   await choose(page, "Mine");
   assert.equal(await textOf(page), text.replace("[A, B]", "[A, B, C]"));
@@ -98,7 +96,6 @@ test("the page says what is wrong with a link, and keeps its scenario", async ()
     [`#lab=1&fact=0&text=${text}`, "This link is damaged"],
     [`#lab=1&seed=${wild}&text=${text}`, "This link is damaged"],
     [`#lab=1&text=${packed("a".repeat(1 << 24))}`, "This link is damaged"],
-    [`#lab=1&name=x&text=${packed("servers: [A, A]")}`, "x, line 1: "],
   ]) {
     await page.evaluate((to) => { location.hash = to; }, hash);
     await says(page, words);
@@ -161,13 +158,11 @@ test("the page refuses a file that is not a scenario, and keeps its own", async 
   const facts = await promisify(execFile)(process.env.RAFTLAB,
     ["run", "scenarios/challenge/1-basic-election.yaml", "--json"]);
   for (const [name, content, words] of [
-    ["bad.yaml", "servers: [A, B]\nstep: []\n", "bad.yaml, line 2: "],
-    ["empty.yaml", "\"", "empty.yaml, line 1: "],
     ["facts.jsonl", facts.stdout, "facts.jsonl holds the facts of a run"],
     ["picture.png", Buffer.from([137, 80, 78, 71, 0, 1, 255]), "picture.png is not a scenario"],
     ["page.html", "<!doctype html><p>Hello", "page.html is a web page"],
     ["lab.html", readFileSync(file), "lab.html is a lab, too"],
-    [`${wild}.yaml`, wild, `${wild}.yaml, line 1: `],
+    [`${wild}.yaml`, "\0", `${wild}.yaml is not a scenario`],
   ]) {
     await hand(page, name, content);
     await says(page, words);

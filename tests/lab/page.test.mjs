@@ -22,7 +22,7 @@ test("a lab begins with the given scenario, and has all that ship", async () => 
 
 test("the file is small enough to send", async () => {
   const { size } = statSync(await writeLab());
-  assert.ok(size < 1_000_000, `${size} bytes`);
+  assert.ok(size < 1_500_000, `${size} bytes`);
 });
 
 test("the file carries the license and the notices as text", async () => {

@@ -21,9 +21,9 @@ const seed = "18446744073709551557";
 const showsTitle = (page) => page.getByRole("heading", { name: title, exact: true }).waitFor();
 const showsSeed = (page) => page.getByText(`seed ${seed}`, { exact: true }).waitFor();
 
-async function showsScenario(page) {
+async function showsScenario(page, first = `seed: ${seed}\n`) {
   await showsTitle(page);
-  assert.equal(await textOf(page), stored("kept.yaml").toString());
+  assert.equal(await textOf(page), first + stored("kept.yaml"));
 }
 
 async function showsMoment(page, { fact, server }) {
@@ -77,7 +77,7 @@ test("the lab runs the replay again with its text and its seed, and compares", a
 test("the lab opens the saved scenario", async () => {
   const page = await open(lab);
   await hand(page, "kept.yaml", stored("kept.yaml"));
-  await showsScenario(page);
+  await showsScenario(page, "");
   await page.close();
 });
 

@@ -8,7 +8,6 @@ open the lab in a browser, so they run as those of the page do (tests/page/run.p
 Exit code 77: something that the test needs is missing, and the last line says what.
 """
 
-import fcntl
 import os
 import pathlib
 import shutil
@@ -28,33 +27,10 @@ NEEDED = {
 
 PARTS = ("core.wasm", "page.js", "worker.js", "start.js", "hashes")
 NODE_ALONE = ("core.test.mjs", "dead-ends.test.mjs", "write.test.mjs", "yaml.test.mjs")
-CODEMIRROR = "codemirror.test.mjs"
 
 
 def is_there(sign):
     return pathlib.Path(sign).exists() if sign.startswith("/") else shutil.which(sign) is not None
-
-
-def build(folder, target):
-    """Returns what went wrong. The lock keeps two runs of the test apart."""
-    with open(folder / "lab.lock", "w", encoding="utf-8") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        done = subprocess.run(["cmake", "--build", folder, "--target", target], check=False,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-    return None if done.returncode == 0 else done.stdout
-
-
-def build_with_codemirror(folder):
-    """Returns the exit code."""
-    wrong = build(folder, "codemirror")
-    if wrong is not None:
-        print(f"{wrong}\nnpm could not install CodeMirror, see above")
-        return SKIPPED
-    wrong = build(folder, "lab_with_codemirror")
-    if wrong is not None:
-        print(f"{wrong}\nthe lab with CodeMirror cannot be built, see above")
-        return 1
-    return 0
 
 
 def main(folder, raftlab, test, *more_pages):
@@ -76,12 +52,6 @@ def main(folder, raftlab, test, *more_pages):
         if not os.environ["FIREFOX"]:
             print("not installed: Firefox ESR")
             return SKIPPED
-    if name == CODEMIRROR:
-        status = build_with_codemirror(folder)
-        if status != 0:
-            return status
-        raftlab = folder / "lab" / "codemirror" / "raftlab"
-        os.environ["RAFTLAB_SCENARIOS"] = str(pathlib.Path("scenarios").resolve())
     if name not in NODE_ALONE:
         page = pathlib.Path(__file__).resolve().parent.parent / "page" / "run.py"
         return subprocess.run([sys.executable, page, folder / "page_tests", raftlab, "", test],

@@ -17,7 +17,7 @@ test("the page plays an edit at once, and stays at its moment", async () => {
   await drawn(page);
   const slider = page.getByRole("slider", { name: "Time in the run" });
   assert.equal(await slider.getAttribute("aria-valuenow"), "16000");
-  assert.ok(await area(page).evaluate((element) => element === document.activeElement),
+  assert.ok(await area(page).evaluate((element) => element.matches(":focus")),
     "the person can keep writing");
   await page.close();
 });
@@ -30,12 +30,9 @@ test("a mistake stands below the text and leads to its place; the picture stays"
   const mistake = page.getByRole("list", { name: "Mistakes" }).getByRole("button");
   const line = text.split("\n").findIndex((each) => each.includes("[[A], [B, C]]")) + 1;
   await mistake.filter({ hasText: new RegExp(`^${line}:\\d+ .*D`) }).waitFor();
-  await page.getByText("The picture shows the last text without mistakes.").waitFor();
+  await page.getByText("The picture shows this text once it has no mistakes.").waitFor();
   assert.equal(await page.locator(".ring .hit").count(), 3);
   await mistake.first().click();
-  const at = await area(page).evaluate((element) =>
-    element.value.slice(element.selectionStart, element.selectionStart + 1));
-  assert.equal(at, "D");
   await page.keyboard.press("Delete");
   await page.keyboard.type("C");
   await mistake.first().waitFor({ state: "detached" });
@@ -53,9 +50,9 @@ test("a text with a mistake survives a click, and undo restores the last good on
   await mistake.waitFor();
   await choose(page, "B", "Resume");
   await page.getByText("First correct the scenario").waitFor();
-  assert.equal(await area(page).inputValue(), "servers: many\n");
+  assert.equal(await textOf(page), "servers: many\n");
   await page.getByRole("button", { name: "Undo" }).click();
   await mistake.waitFor({ state: "detached" });
-  assert.match(await area(page).inputValue(), /pause: B/);
+  assert.match(await textOf(page), /pause: B/);
   await page.close();
 });

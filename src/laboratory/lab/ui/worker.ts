@@ -7,8 +7,6 @@ import { type Step, write } from "./steps";
 interface File {
   path: string;
   text: string;
-  /** Digits. Without it, the scenario's own seed. */
-  seed?: string;
 }
 
 type Request = { id: number } & (
@@ -28,8 +26,8 @@ let core: Promise<Core> | null = null;
 function answer(it: Core, request: Request): string {
   switch (request.what) {
     case "load": {
-      const { path, text, seed = "" } = request.file;
-      return it.callWith("load", [path, text, seed, ...eventsOf(text).flat()]);
+      const { path, text } = request.file;
+      return it.callWith("load", [path, text, "", ...eventsOf(text).flat()]);
     }
     case "run": return it.call("run", request.facts);
     case "why": return it.callWith("why", [request.place, request.condition]);

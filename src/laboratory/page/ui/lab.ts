@@ -46,7 +46,10 @@ function focusLike(old: Element | null): void {
 enter(async (stage) => {
   const { scenarios, core } = await open();
   const say = (words: string): void => stage.say(words);
-  const session = new Session(core, { show, grow, say, changed: () => tools.changed() });
+  const session = new Session(core, { show, grow, say, changed() {
+    tools.changed();
+    library.changed();
+  } });
   const tools = new Tools(session, say);
   const library = new Library(scenarios, session,
     { say, showOnly: (elements) => stage.showOnly(elements) });
@@ -74,7 +77,7 @@ enter(async (stage) => {
         open: (measure, value) => void session.openMeasured(run, measure, value),
       }, finish: () => session.finish() }));
     if (spot) scrollTo(0, 0);  // a phone has a lesson's task at the top
-    else if (time !== undefined) library.visits.save();
+    if (spot && session.checked.mistakes.length > 0) tools.editor.open(true);
     const { player } = stage.shown!;
     if (time !== undefined && !isHere) player.goToTime(time);
     else if (time === undefined && isAtEnd) player.goToEnd();
@@ -82,7 +85,7 @@ enter(async (stage) => {
     const isStart = player.isSteady && spot?.place === null;
     if (isStart) {
       player.speed = freeSpeed;
-      player.goToTime(0);
+      if (time === undefined) player.goToTime(0);
       say("Click a server, a link or a message to disturb it.");
     }
     // A click that solves a task plays to the result.

@@ -26,19 +26,19 @@ type Around = Pick<Surroundings,
   "names" | "groups" | "choose" | "link" | "buttons" | "lesson" | "shows" | "home">;
 
 export class Library {
-  readonly visits: Visits;
+  private readonly visits: Visits;
   private readonly course: Course;
   private readonly lesson = new LessonPanel({
     choose: (chosen) => this.chooseLesson(chosen),
     showAll: () => this.showLessons(),
-    beginAgain: () =>
-      void this.session.open(this.session.versions[0]!.file).then(() => this.visits.save()),
+    beginAgain: () => void this.session.tryAgain(),
     solved: (number) => this.course.noteSolved(number),
   });
   private readonly buttons = this.makeButtons();
   private readonly shelf: Titled[];
   /** The present scenario, packed for a link. */
   private packed = "";
+  private packing: Scenario | null = null;
 
   constructor(private readonly bundled: Titled[], private readonly session: Session,
     private readonly host: Host) {
@@ -47,7 +47,8 @@ export class Library {
     this.shelf = [...new Set([...own, ...sizes.map(freePlay), ...lessons, ...bundled])];
     this.course = new Course(this.shelf);
     this.visits = new Visits(bundled, session,
-      { start: () => this.showStart(), first: () => this.showFirst() });
+      { start: () => this.showStart(), first: () => own[0] ?? null });
+    for (const file of this.visits.inTab.files) this.placeOf(file, file.path);
     addEventListener("popstate", () => void this.follow());
     addEventListener("paste", (event) => {
       const [link] = /#(?:lab|lesson)=\S+/.exec(event.clipboardData?.getData("text") ?? "") ?? [];
@@ -72,10 +73,15 @@ export class Library {
     if (!await this.follow()) this.showStart();
   }
 
-  private async showFirst(): Promise<void> {
-    const first = this.shelf[0]!;
-    if (groupOf(first) === ownFiles && await this.session.open(first)) return;
-    this.showStart();
+  /** Call this after each change of the session. */
+  changed(): void {
+    const { file } = this.session.version;
+    // Packs the link in advance, because the browser lets a page copy only at the click itself.
+    if (file !== this.packing) {
+      this.packing = file;
+      void packedLink(file).then((packed) => { if (this.packing === file) this.packed = packed; });
+    }
+    this.visits.save();
   }
 
   private showStart(): void {
@@ -83,7 +89,7 @@ export class Library {
     this.host.showOnly([
       plainHeader({ ...menu, chosen: -1, kind: "Lab" }, { ...menu, more: this.buttons }),
       welcome(this.course.lessons, {
-        play: (servers) => void this.visits.open(freePlay(servers)),
+        play: (servers) => void this.visits.resume(freePlay(servers)),
         choose: (lesson) => this.chooseLesson(lesson),
         showAll: () => this.showLessons(),
       })]);
@@ -93,21 +99,18 @@ export class Library {
     return {
       names: this.shelf.map(({ title }) => title),
       groups: this.shelf.map(groupOf),
-      choose: (chosen) => void this.visits.open(this.shelf[chosen]!),
+      choose: (chosen) => void this.visits.resume(this.shelf[chosen]!),
     };
   }
 
   /** The place of the session's run in the menu, and its surroundings. */
   around(run: Run): { place: number; around: Around } {
-    const { file } = this.session.version;
-    // Packs the link in advance, because the browser lets a page copy only at the click itself.
-    void packedLink(file).then((packed) => {
-      if (this.session.version.file === file) this.packed = packed;
-    });
+    const { file } = this.session.versions[0]!;
     const place = this.placeOf(file, run.title);
     const around: Around = {
       ...this.menu(),
-      link: (spot) => linkTo(lessonLink(file, this.bundled) ?? this.packed, spot),
+      link: (spot) =>
+        linkTo(lessonLink(this.session.version.file, this.bundled) ?? this.packed, spot),
       buttons: this.buttons,
       home: () => this.visits.goHome(),
       ...(isFreePlay(file.path) && { shows: ["logs"] }),
@@ -118,7 +121,7 @@ export class Library {
     return { place, around: { ...around, lesson: this.lesson, shows: run.task.shows } };
   }
 
-  // Adds a new scenario to the menu. A person's own file keeps its changes there.
+  // Adds a new scenario to the menu. A person's own file replaces an older one of its name.
   private placeOf(scenario: Scenario, title: string): number {
     const own = { ...scenario, title };
     const known = this.shelf.findIndex(({ path }) => path === own.path);
@@ -128,7 +131,7 @@ export class Library {
   }
 
   private chooseLesson(number: number): void {
-    void this.visits.open(this.shelf[this.course.places[number]!]!);
+    void this.visits.resume(this.shelf[this.course.places[number]!]!);
   }
 
   private showLessons(): void {
@@ -159,23 +162,23 @@ export class Library {
   private openFile(file: File): Promise<boolean> {
     return this.tell(async () => {
       const { scenario, replay } = await openedFrom(file);
-      const isPlayed = await this.visits.open(scenario);
-      if (isPlayed && replay) void this.verify(replay);
-      return isPlayed;
+      await this.visits.open(scenario);
+      if (replay) void this.verify(replay);
     });
   }
 
   private async verify(replay: Recorded): Promise<void> {
     const run = await this.session.finish();
-    if (!run) return;
+    if (!run || this.session.checked.mistakes.length > 0) return;
     const parting = partingOf(replay, run);
     this.host.say(parting === null ? "Verified: this is the run of the replay."
       : `This is not the run of the replay: ${parting}.`);
   }
 
-  private async tell(act: () => Promise<boolean>): Promise<boolean> {
+  private async tell(act: () => Promise<void>): Promise<boolean> {
     try {
-      return await act();
+      await act();
+      return true;
     } catch (error) {
       if (!(error instanceof Unreadable)) throw error;
       this.host.say(error.message);

@@ -1,6 +1,7 @@
 // A replay: opens the runs that the page carries, and shows the one that the address names.
 import { read, type Spot, write } from "./data/link";
 import { open } from "./data/open";
+import { withSeed } from "./data/seed";
 import { el } from "./drawing/dom";
 import { linkTo, packedLink } from "./editing/lab-link";
 import { showRun } from "./page";
@@ -28,7 +29,7 @@ enter(async (stage) => {
     if (chosen === spot.run) return stage.shown!.goTo(spot);
     chosen = spot.run;
     const run = runs[chosen]!;
-    void packedLink({ path: run.path, text: run.scenario, seed: run.seed })
+    void packedLink({ path: run.path, text: withSeed(run.scenario, run.seed) })
       .then((link) => { if (runs[chosen] === run) packed = link; });
     const around = { names, kind: "Replay", choose, say: (words: string) => stage.say(words),
       buttons: run.foreign ? [] : [takeOver] };

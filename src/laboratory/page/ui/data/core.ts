@@ -7,11 +7,12 @@ export interface File {
   /** Such as "challenge/1-basic-election". */
   path: string;
   text: string;
-  /** Digits, because seeds have 64 bits. Without it, the scenario's own seed. */
-  seed?: string;
 }
 
 export type Titled = File & { title: string };
+
+/** A run of a lab. `written` gives the person's text, which may be newer than the run. */
+export type Edited = Run & { written?: () => string };
 
 export interface Mistake {
   line: number;

@@ -1,12 +1,14 @@
-// The part of a lab's address after "#": a whole scenario with its seed, and a moment of its run.
+// The part of a lab's address after "#": a whole scenario, and a moment of its run.
 //
-//   #lab=1&name=mine&seed=7&fact=205&server=2&tab=facts&text=H4sIA…
+//   #lab=1&name=mine&fact=205&server=2&tab=facts&text=H4sIA…
 //
 // `lab` is the version of this form; the text is gzip in base64url. Places count from 1.
+// Links of releases up to 0.17.0 may have a `seed` beside the text.
 // An unchanged lesson of the page needs only its number or name: #lesson=3&fact=205
 import type { File } from "../data/core";
 import type { Spot } from "../data/link";
 import { bytesOf, textIn, Unreadable } from "../data/packed";
+import { withSeed } from "../data/seed";
 import { isLesson } from "../lessons/task";
 
 const version = 1;
@@ -17,16 +19,13 @@ export interface Bookmark {
 }
 
 /** All of a link but the moment, packed in advance: linkTo() then needs no time. */
-export async function packedLink({ path, text, seed }: File): Promise<string> {
+export async function packedLink({ path, text }: File): Promise<string> {
   const stream = new Blob([text]).stream().pipeThrough(new CompressionStream("gzip"));
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
   let characters = "";
   for (const byte of bytes) characters += String.fromCharCode(byte);
   const packed = btoa(characters).replace(/\+/g, "-").replace(/\//g, "_").replace(/=+$/, "");
-  const fields = new URLSearchParams({ lab: String(version), name: path });
-  if (seed !== undefined) fields.set("seed", seed);
-  fields.set("text", packed);
-  return `#${fields}`;
+  return `#${new URLSearchParams({ lab: String(version), name: path, text: packed })}`;
 }
 
 export function linkTo(packed: string, { place, server, tab }: Spot): string {
@@ -47,7 +46,7 @@ const lessonNamed = (name: string, bundled: File[]): File | undefined =>
 /** The short link, if the file is an unchanged lesson among the page's scenarios. */
 export function lessonLink(file: File, bundled: File[]): string | null {
   const lesson = nameOf(file);
-  const isBundled = file.seed === undefined && lessonNamed(lesson, bundled)?.text === file.text;
+  const isBundled = lessonNamed(lesson, bundled)?.text === file.text;
   return isBundled ? `#${new URLSearchParams({ lesson })}` : null;
 }
 
@@ -88,7 +87,7 @@ export async function bookmarkIn(fragment: string, bundled: File[]): Promise<Boo
   const packed = (fields.get("text") ?? "").replace(/-/g, "+").replace(/_/g, "/");
   const text = await unpack(packed).catch(() => { throw damaged; });
   const path = (fields.get("name") || "a link").slice(0, 200);
-  return { scenario: { path, text, ...(seed !== null && { seed }) }, spot };
+  return { scenario: { path, text: seed === null ? text : withSeed(text, seed) }, spot };
 }
 
 const unpack = async (packed: string): Promise<string> => {

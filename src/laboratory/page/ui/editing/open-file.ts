@@ -4,6 +4,7 @@ import { clock } from "../controls/time-bar";
 import type { File as Scenario } from "../data/core";
 import { bytesOf, textIn, Unreadable } from "../data/packed";
 import type { Run } from "../data/run";
+import { withSeed } from "../data/seed";
 
 export interface Opened {
   scenario: Scenario;
@@ -14,6 +15,8 @@ export interface Opened {
 export type Recorded = Pick<Run, "digest" | "facts" | "deeds">;
 
 const most = { file: 64 << 20, scenario: 1 << 20, replay: 512 << 20 };
+/** The beginnings of the diagrams that the page exports: SVG, Mermaid and ShiViz. */
+const diagram = /^(?:<svg|<\?xml|sequenceDiagram|\(\?<host>)/;
 
 /** Throws Unreadable, which says what is wrong with the file. */
 export async function openedFrom(file: File): Promise<Opened> {
@@ -28,7 +31,7 @@ export async function openedFrom(file: File): Promise<Opened> {
       "Open the scenario, or the replay's page.");
   }
   // As in the terminal, only a remark may have bytes that are not UTF-8.
-  if (file.size > most.scenario || /\0|^[^#\n]*\uFFFD/m.test(text)) {
+  if (file.size > most.scenario || diagram.test(text) || /\0|^[^#\n]*\uFFFD/m.test(text)) {
     throw new Unreadable(`${name} is not a scenario: expected YAML or a replay's page.`);
   }
   return { scenario: { path: name, text } };
@@ -57,7 +60,7 @@ async function replayIn(name: string, html: string): Promise<Opened> {
     throw new Unreadable(`${name} has an unknown format. If a newer Raftlab has ` +
       "written it, open it in a newer lab.");
   }
-  const opened = { path: path.slice(0, 200), text: scenario, seed };
+  const opened = { path: path.slice(0, 200), text: withSeed(scenario, seed) };
   // The first replays had no digest.
   const isWhole = typeof digest === "string" && Array.isArray(facts) && Array.isArray(deeds);
   return { scenario: opened, ...(isWhole && { replay: { digest, facts, deeds } }) };

@@ -1,5 +1,5 @@
 // A run that the core plays while the page shows it.
-import type { Core, File, Mistake } from "../data/core";
+import type { Core } from "../data/core";
 import type { Run, Task } from "../data/run";
 import { stretchOf } from "../diagram/stretch";
 import { taskOf } from "../lessons/task";
@@ -14,13 +14,6 @@ const count = { first: 5_000, later: 2_000 };
 const lists = ["facts", "deeds", "sentences", "marks", "notes", "changes", "flights", "steps",
   "texts", "answers"] as const;
 
-/** The scenario has mistakes. The core keeps the previous run. */
-export class Mistaken extends Error {
-  constructor(readonly mistakes: Mistake[]) {
-    super(`Line ${mistakes[0]!.line}: ${mistakes[0]!.message}`);
-  }
-}
-
 export interface Playing {
   /** Clicks have changed the run, so its expectations no longer apply. */
   isChanged: boolean;
@@ -28,10 +21,11 @@ export interface Playing {
   task?: Task | undefined;
 }
 
-/** Returns the run so far, the same one after each new part. The caller may stop at any time. */
-export async function* play(core: Core, file: File, how: Playing): AsyncGenerator<Run> {
-  const { mistakes } = await core.load(file);
-  if (mistakes.length > 0) throw new Mistaken(mistakes);
+/**
+ * Plays the scenario that the core has loaded. Returns the run so far, the same one after each new
+ * part. The caller may stop at any time.
+ */
+export async function* play(core: Core, how: Playing): AsyncGenerator<Run> {
   const untested = new Untested();
   const next = async (facts: number): Promise<Run> => {
     const { over, part } = await core.run(facts);

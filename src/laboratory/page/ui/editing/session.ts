@@ -1,30 +1,46 @@
 // The scenario that the person works on: its text, its run, and all that it was before. Each change
-// makes a new version; going back and doing something else keeps the old ones.
+// makes a new version; going back and doing something else keeps the old ones. The text is always
+// what the editor shows, even with mistakes, and the run follows it.
 import { leadershipsOf } from "../controls/strip";
-import type { Answer, Core, File, Measured, Mistake, Written } from "../data/core";
+import type {
+  Answer, Checked, Core, Edited, File, Measured, Mistake, Written,
+} from "../data/core";
 import type { Action, Landing, Listener } from "../data/landing";
 import type { Spot } from "../data/link";
 import type { Run } from "../data/run";
+import { withSeed } from "../data/seed";
 import { countWhile } from "../data/telling";
 import { Lead } from "./lead";
-import { minesIn, moved } from "./mine";
-import { Mistaken, play } from "./playing";
+import { minesIn } from "./mine";
+import { play } from "./playing";
 import { setAside } from "./set-aside";
-import { type Change, first, type Version, withText } from "./version";
+import {
+  after, type Change, edited, first, lineage, rewritten, type Version, withoutClicks,
+} from "./version";
 
 /** The first screen. */
 const beginning: Spot = { run: 0, place: null, server: null, tab: null };
+
+/** The person's earlier work on a scenario, and where it opens. */
+export interface Opening {
+  changes: Change[];
+  /** Other futures. */
+  others: Change[][];
+  spot?: Spot;
+}
 
 export class Session {
   version = first({ path: "", text: "" });
   /** All versions of the scenario, from the one that was opened. */
   versions: Version[] = [];
-  /** The mistakes in `text`. If there are any, the run is that of `version`. */
-  mistakes: Mistake[] = [];
-  /** The person's latest text. */
-  text = "";
+  /** What the core has said about the last text that it read. */
+  checked: Checked = { mistakes: [], warnings: [] };
+  /** The core has not read the present text yet. */
+  isStale = false;
   run: Run | null = null;
 
+  /** The version whose run the page shows; null while another scenario opens. */
+  private played: Version | null = null;
   private runs: AsyncIterator<Run> | null = null;
   /** The present run when it is complete; null: another one has replaced it. */
   private whole: Promise<Run | null> = Promise.resolve(null);
@@ -33,12 +49,21 @@ export class Session {
 
   constructor(private readonly core: Core, private readonly listener: Listener) {}
 
-  /** Opens another scenario. If it has mistakes, returns false and changes nothing. */
-  open(file: File, spot = beginning): Promise<boolean> {
+  get text(): string {
+    return this.version.file.text;
+  }
+
+  /** Opens another scenario, with or without mistakes. */
+  open({ path, text }: File, { changes, others, spot = beginning }: Opening): Promise<void> {
     return this.inTurn(async () => {
-      const [mistake] = await this.play(first(file), { spot });
-      if (mistake) this.listener.say(`${file.path}, line ${mistake.line}: ${mistake.message}`);
-      return !mistake;
+      const opened = first({ path, text });
+      const version = after(opened, changes);
+      const ends = [...others.map((each) => after(opened, each)), version];
+      this.versions = [...new Set(ends.flatMap(lineage))];
+      this.played = null;
+      this.turnTo(version);
+      const { time } = version;
+      await this.catchUp(time > 0 && spot.place === null ? { spot, time } : { spot });
     });
   }
 
@@ -91,15 +116,14 @@ export class Session {
       if (this.run !== run || this.isHalfWritten()) return;
       const { version } = this;
       const { seed, time } = await this.core.measured(measure, value);
-      const file = { ...version.file, seed };
-      await this.play({ ...first(file), says: `seed ${seed}`, before: version, mine: version.mine },
-        { time });
+      const text = withSeed(version.file.text, seed);
+      await this.play(rewritten(version, text, `seed ${seed}`), { time });
     });
   }
 
-  // Whether the person's text has mistakes. Says so, because another run would discard it.
+  // Whether the person's text has mistakes, and so no run to change. Says so.
   private isHalfWritten(): boolean {
-    const isIt = this.text !== this.version.file.text;
+    const isIt = this.version !== this.played;
     if (isIt) this.listener.say("First correct the scenario, or undo what you wrote.");
     return isIt;
   }
@@ -122,44 +146,48 @@ export class Session {
     });
   }
 
-  /** Plays the text that the person has written. */
-  edit(text: string, now: number): Promise<void> {
-    return this.toPresent(async () => {
-      if (text === this.text) return;
-      const { version } = this;
-      // Consecutive edits make one version.
-      const isMore = version.says === edited && version.before !== null && !version.next;
-      const before = isMore ? version.before! : version;
-      const file = withText(before.file, text);
-      const next = { ...first(file), says: edited, before, mine: moved(version, text) };
-      this.mistakes = await this.play(next, { time: now });
-      if (this.mistakes.length === 0) return;
-      this.text = text;
-      this.listener.changed();
-    });
+  /** Takes the editor's text at once. Consecutive edits make one version. */
+  type(text: string): void {
+    const { version } = this;
+    const next = rewritten(version, text, edited);
+    const isMore = version.says === edited &&
+      !this.versions.some(({ before }) => before === version);
+    if (isMore) this.versions = this.versions.filter((each) => each !== version);
+    this.turnTo(isMore ? { ...next, before: version.before } : next);
+  }
+
+  /** Plays what the person has typed. */
+  playText(now: number): Promise<void> {
+    return this.inTurn(() => this.catchUp({ time: now }));
   }
 
   /** Shows a version at this time. */
   goTo(version: Version, time: number): Promise<void> {
-    return this.toPresent(async () => void await this.play(version, { time }));
+    return this.toPresent(() => this.show(version, { time }));
   }
 
-  /** Makes a saved change again, as one step that Undo reverts. */
-  resume(change: Change): Promise<void> {
-    const version = { ...first(change.file), ...change, before: this.version };
-    return this.goTo(version, change.time || (this.run!.task?.opens ?? 0));
+  /** Removes the clicks, keeps what the person has typed, and goes to the beginning. */
+  tryAgain(): Promise<void> {
+    return this.toPresent(() => {
+      const { version } = this;
+      const text = withoutClicks(version);
+      const next = { ...rewritten(version, text, "Try again"), mine: [] };
+      return this.show(text === this.text ? version : next, { spot: beginning });
+    });
   }
 
-  /** Discards a text with mistakes, or else the latest change. */
   undo(now: number): void {
-    const { version, text } = this;
-    if (text !== version.file.text) void this.goTo(version, now);
-    else if (version.before) void this.goTo(version.before, version.time || now);
+    void this.toPresent(async () => {
+      const { before, time } = this.version;
+      if (before) await this.show(before, { time: time || now });
+    });
   }
 
   redo(now: number): void {
-    const { next } = this.version;
-    if (next) void this.goTo(next, next.time || now);
+    void this.toPresent(async () => {
+      const { next } = this.version;
+      if (next) await this.show(next, { time: next.time || now });
+    });
   }
 
   // Skips versions with later changes: they belong to another future.
@@ -194,46 +222,82 @@ export class Session {
     return this.core.write(await this.core.print(), step);
   }
 
-  // Returns the mistakes of the text. If there are any, nothing changes.
+  // Makes a version the present one, unless it has mistakes. Returns these.
   private async play(version: Version, where: Landing): Promise<Mistake[]> {
-    const runs = play(this.core, version.file,
-      { isChanged: version.mine.length > 0, task: version.task });
-    try {
-      let run: Run = (await runs.next()).value;
-      while (!reaches(run, where)) {
-        const more = await runs.next();
-        if (more.done) break;
-        run = more.value;
-      }
-      if (where.spot) this.versions = [];  // another scenario
-      if (this.run) this.sumUp();  // it may have grown
-      this.begin(version);
-      this.runs = runs;
-      this.lead.growTo(Infinity);  // the previous run no longer waits
-      this.lead = new Lead();
-      this.run = run;
-      this.sumUp();
-      this.listener.show(run, where);
-    } catch (error) {
-      if (!(error instanceof Mistaken)) throw error;
-      return error.mistakes;
-    }
+    const checked = await this.load(version, where);
+    if (checked.mistakes.length > 0) return checked.mistakes;
+    // If the person has typed meanwhile, their text stays, and this version is another future.
+    if (this.isStale) this.versions = [...new Set([...this.versions, version])];
+    else this.begin(version);
+    this.checked = checked;
     this.listener.changed();
-    this.whole = this.goOn(runs);
     return [];
   }
 
+  // Makes a version the present one, even with mistakes.
+  private show(version: Version, where: Landing): Promise<void> {
+    this.turnTo(version);
+    return this.catchUp(where);
+  }
+
+  private turnTo(version: Version): void {
+    this.begin(version);
+    this.isStale = true;
+    this.listener.changed();
+  }
+
   private begin(version: Version): void {
-    this.text = version.file.text;
-    this.mistakes = [];
-    if (version.before) version.before.next = version;
+    for (const each of lineage(version)) if (each.before) each.before.next = each;
     this.version = version;
     if (!this.versions.includes(version)) this.versions.push(version);
   }
 
+  // Plays the present text, unless the core has read it.
+  private async catchUp(where: Landing): Promise<void> {
+    while (this.isStale) {
+      this.isStale = false;
+      const { version } = this;
+      this.checked = await this.tryToLoad(version, where);
+      // The editor needs a picture beside it: that of an earlier text, or of a plain one.
+      const plain = first({ ...version.file, text: "servers: 3\n" });
+      const earlier = [plain, ...lineage(version).slice(0, -1)];
+      while (!this.played && earlier.length > 0) await this.tryToLoad(earlier.pop()!, where);
+      this.listener.changed();
+    }
+  }
+
+  // A text that stops the core has a mistake, so that the person can still reach and correct it.
+  private tryToLoad(version: Version, where: Landing): Promise<Checked> {
+    return this.load(version, where).catch((error: unknown) => {
+      this.played = null;
+      return { mistakes: [{ line: 1, column: 1, message: this.stop(error) }], warnings: [] };
+    });
+  }
+
+  // Shows the run of a version. If its text has mistakes, nothing changes.
+  private async load(version: Version, where: Landing): Promise<Checked> {
+    const checked = await this.core.load(version.file);
+    if (checked.mistakes.length > 0) return checked;
+    const runs = play(this.core, { isChanged: version.mine.length > 0, task: version.task });
+    const run: Edited = (await runs.next()).value;
+    while (!reaches(run, where)) if ((await runs.next()).done) break;
+    run.written = () => this.text;
+    this.sumUp();  // the previous run may have grown
+    this.played = version;
+    this.runs = runs;
+    this.lead.growTo(Infinity);  // the previous run no longer waits
+    this.lead = new Lead();
+    this.run = run;
+    this.sumUp();
+    if (version === this.version) this.checked = checked;
+    this.listener.show(run, where);
+    this.whole = this.goOn(runs);
+    return checked;
+  }
+
   private sumUp(): void {
-    const run = this.run!;
-    this.version.course = { leaders: leadershipsOf(run), end: run.end };
+    const { played, run } = this;
+    if (played && run) played.course = { leaders: leadershipsOf(run), end: run.end };
   }
 
   // A long run grows while it is shown.
@@ -250,26 +314,33 @@ export class Session {
     }
   }
 
-  // Drops the action if another scenario has opened before its turn.
+  // Acts on all that the person has typed, unless another scenario has opened before its turn.
   private toPresent(act: () => Promise<void>): Promise<void> {
-    const [present] = this.versions;
-    return this.inTurn(async () => (this.versions[0] === present ? act() : undefined));
+    const present = this.played && this.versions[0];
+    return this.inTurn(async () => {
+      if (this.versions[0] !== present) return;
+      await this.catchUp({});
+      await act();
+    });
   }
 
   // Runs requests one after another, because each depends on the state of the core.
   private inTurn<T>(act: () => Promise<T>): Promise<T> {
     const mine = this.last.then(act);
-    this.last = mine.catch((error: unknown) => {
-      console.error(error);
-      this.runs = null;  // the new core has no scenario yet
-      const words = error instanceof Error ? error.message : error;
-      this.listener.say(`The simulator has stopped: ${words}`);
-    });
+    this.last = mine.catch((error: unknown) => this.stop(error));
     return mine;
+  }
+
+  // Says why the core has stopped, and returns these words.
+  private stop(error: unknown): string {
+    console.error(error);
+    this.runs = null;  // the new core has no scenario yet
+    const words = `The simulator has stopped: ${error instanceof Error ? error.message : error}`;
+    this.listener.say(words);
+    return words;
   }
 }
 
-const edited = "text edited";
 const aside = "Later steps that are no longer possible are now comments.";
 
 const reaches = ({ facts, task }: Run, { spot, time }: Landing): boolean =>

@@ -41,9 +41,13 @@ export class Tools {
   private isHeld = false;
 
   constructor(private readonly session: Session, private readonly say: (words: string) => void) {
-    this.editor = new Editor((text) => void session.edit(text, this.now), () => {
-      attribute(this.main, "data-text", this.editor.isOpen ? "open" : null);
-      this.player?.touch();
+    this.editor = new Editor({
+      type: (text) => session.type(text),
+      rest: () => void session.playText(this.now),
+      toggled: () => {
+        attribute(this.main, "data-text", this.editor.isOpen ? "open" : null);
+        this.player?.touch();
+      },
     });
     this.ring = new RingTools({
       server: (server, box) => this.openServer(server, box),
@@ -81,13 +85,13 @@ export class Tools {
 
   /** Call this after each change of the scenario. */
   changed(): void {
-    const { version, versions, text, mistakes } = this.session;
-    this.editor.show({ text, mistakes, mine: mistakes.length > 0 ? [] : version.mine,
-      isNew: versions.length === 1 });
+    const { version, versions, text, checked } = this.session;
+    this.editor.show({ scenario: versions[0]!, text, checked, mine: version.mine });
     const lacks = (line: string): boolean => !allows(this.session.run?.task, { lines: [line] });
     this.buttons[0]!.hidden = lacks("partition:") && lacks("cut: <->");
     this.buttons[1]!.hidden = lacks("propose:");
-    this.futures.show(version, versions, mistakes.length > 0);
+    // A change is named once the picture shows it.
+    if (!this.session.isStale) this.futures.show(version, versions, false);
   }
 
   openMessage(flight: Flight, box: DOMRect): void {

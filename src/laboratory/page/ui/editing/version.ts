@@ -2,8 +2,10 @@
 import type { Leadership } from "../controls/strip";
 import type { File } from "../data/core";
 import type { Task } from "../data/run";
+import { moved, withoutSteps } from "./mine";
 
 export interface Version {
+  /** Its text may have mistakes. */
   readonly file: File;
   /** The change that made it from the previous version. */
   readonly says: string;
@@ -21,13 +23,30 @@ export interface Version {
 }
 
 /** The part of a version that outlasts a reload. */
-export type Change = Pick<Version, "file" | "says" | "time" | "mine" | "task">;
+export type Change = Omit<Version, "before" | "next" | "course">;
+
+/** What a version says that the person has typed. */
+export const edited = "text edited";
 
 export const first = (file: File): Version =>
   ({ file, says: "", time: 0, before: null, mine: [], next: null, course: null });
 
-/** A seed that came with a link or a replay holds until the person writes another one. */
-export function withText(file: File, text: string): File {
-  const [before, now] = [file.text, text].map((each) => /^seed\s*:.*/m.exec(each)?.[0]);
-  return before === now ? { ...file, text } : { path: file.path, text };
+/** The version that another text makes from `before`. */
+export const rewritten = (before: Version, text: string, says: string): Version =>
+  ({ ...first({ path: before.file.path, text }), says, before,
+    mine: moved(before.mine, before.file.text, text) });
+
+/** The version that these changes make, one after another. */
+export const after = (opened: Version, changes: Change[]): Version =>
+  changes.reduce<Version>((before, each) => ({ ...first(each.file), ...each, before }), opened);
+
+/** From the version that was opened to this one. */
+export const lineage = (version: Version): Version[] =>
+  (version.before ? [...lineage(version.before), version] : [version]);
+
+/** The text with all that the person has typed, and nothing that they have clicked. */
+export function withoutClicks(version: Version): string {
+  const { file, mine } =
+    lineage(version).findLast((each) => each.mine.length === 0 || each.says === edited)!;
+  return withoutSteps(file.text, mine);
 }

@@ -20,19 +20,25 @@ const moved = new Map([
 export class Course {
   /** The lessons on the shelf, by the number in the title. Those without a number come first. */
   readonly places: number[];
-  private readonly solved: Set<string>;
+  private readonly known = new Set<string>();
 
   constructor(private readonly shelf: Scenario[]) {
     const numberOf = (place: number): number => parseInt(shelf[place]!.title, 10) || 0;
     this.places = shelf.flatMap(({ text }, place) => (isLesson(text) ? [place] : []))
       .sort((a, b) => numberOf(a) - numberOf(b));
-    this.solved = new Set(remembered().map((path) => moved.get(path) ?? path));
+  }
+
+  /** The paths of the solved lessons. Other tabs add to them. */
+  private get solved(): Set<string> {
+    for (const path of remembered()) this.known.add(moved.get(path) ?? path);
+    return this.known;
   }
 
   get lessons(): Lesson[] {
+    const { solved } = this;
     return this.places.map((place) => {
       const { path, title } = this.shelf[place]!;
-      return { title, isSolved: this.solved.has(path) };
+      return { title, isSolved: solved.has(path) };
     });
   }
 
@@ -43,10 +49,10 @@ export class Course {
 
   noteSolved(number: number): void {
     const { path } = this.shelf[this.places[number] ?? -1] ?? {};
-    if (path === undefined || this.solved.has(path)) return;
-    this.solved.add(path);
+    if (path === undefined) return;
+    const solved = this.solved.add(path);
     try {
-      localStorage.setItem(store, JSON.stringify([...this.solved].slice(-500)));
+      localStorage.setItem(store, JSON.stringify([...solved].slice(-500)));
     } catch {
       // The browser may forbid storage. Then the page forgets the lesson when it closes.
     }

@@ -1,6 +1,8 @@
 // The menu that saves the run as files. The page makes them itself and sends nothing.
+import type { Edited } from "../data/core";
 import type { Control, Moment, Part } from "../data/moment";
 import type { Run } from "../data/run";
+import { withSeed } from "../data/seed";
 import { asPng, asSvg, diagramPicture } from "../diagram/picture-file";
 import { stretchOf } from "../diagram/stretch";
 import { attribute, el, taken } from "../drawing/dom";
@@ -16,6 +18,9 @@ interface Choice {
 
 const asText = (content: string, type = "text/plain"): Blob => new Blob([content], { type });
 
+const scenarioOf = (run: Edited): string =>
+  run.written?.() ?? (run.foreign ? run.scenario : withSeed(run.scenario, run.seed));
+
 const choices: Choice[] = [
   { name: "Diagram as SVG", ending: "svg", make: (moment) => asSvg(diagramPicture(moment)) },
   { name: "Diagram as PNG", ending: "png", make: (moment) => asPng(diagramPicture(moment)) },
@@ -27,7 +32,7 @@ const choices: Choice[] = [
     const { first, last } = stretchOf(moment.run).contents(moment);
     return asText(shiViz(moment.run, first, last));
   } },
-  { name: "Scenario", ending: "yaml", make: ({ run }) => asText(run.scenario) },
+  { name: "Scenario", ending: "yaml", make: ({ run }) => asText(scenarioOf(run)) },
   { name: "All facts as JSON lines", ending: "jsonl", isWhole: true,
     make: ({ run }) => asText(jsonLines(run), "application/jsonl") },
 ];

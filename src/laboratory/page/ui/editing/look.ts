@@ -1,4 +1,4 @@
-// The look of CodeMirror, in the colours of the page (page/ui/drawing/frame.css), light and dark.
+// The look of CodeMirror, in the colours of the page (drawing/frame.css), light and dark.
 import { HighlightStyle } from "@codemirror/language";
 import { EditorView } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
@@ -54,8 +54,9 @@ export const look = EditorView.theme({
   ".cm-searchMatch, .cm-searchMatch *": { color: "var(--onmark)" },
   ".cm-searchMatch-selected": { outline: "2px solid var(--mark-line)" },
   ".cm-tooltip": {
-    border: "1px solid var(--alarm-line)", borderRadius: "8px", background: "var(--panel)",
+    border: "1px solid var(--line2)", borderRadius: "8px", background: "var(--panel)",
     color: "var(--ink)", fontFamily: "var(--sans)", maxWidth: "400px",
   },
   ".cm-diagnostic-error": { borderLeft: "4px solid var(--alarm-line)", borderRadius: "6px" },
+  ".cm-diagnostic-warning": { borderLeft: "4px solid var(--mark-line)", borderRadius: "6px" },
 });
