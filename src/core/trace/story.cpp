@@ -25,6 +25,31 @@ bool isRedirection(const Fact& fact, const std::vector<std::vector<Fact>>& group
          });
 }
 
+// The sentence for a vote that the candidate has counted before, or else an empty text. `isNew`
+// tells whether it gets these arguments for the first time.
+std::string repeatedVote(const std::vector<Fact>& group, const Names& names, auto isNew) {
+  const auto fact = std::ranges::find_if(group, &Fact::is<VoteCounted>);
+  if (fact == group.end()) return {};
+  const VoteCounted& vote = *fact->as<VoteCounted>();
+  if (!vote.granted || isNew(vote.voter, "vote")) return {};
+  return Phrase(names)("% receives %'s vote again, but counts each server once: %.", fact->server,
+                       vote.voter, fact->reason);
+}
+
+// The teller leaves out a snapshot that follows unanswered messages. This tells it once for a
+// silent follower, and once for one that answers.
+std::string lateSnapshot(const std::vector<Fact>& group, const Names& names, auto isNew) {
+  const auto fact = std::ranges::find_if(group, &Fact::is<SnapshotSent>);
+  if (fact == group.end()) return {};
+  const SnapshotSent& sent = *fact->as<SnapshotSent>();
+  const bool answers = find<MessageDelivered>(group) != nullptr;
+  const std::string what = "snapshot " + text(sent.lastIncludedIndex.value);
+  if (sent.offset != 0 || !isNew(sent.to, answers ? what + " in answer" : what)) return {};
+  return Phrase(names)(
+      "% sends its snapshot up to % to %: % needs entries that % has discarded (§7).", fact->server,
+      entryText(sent.lastIncludedIndex, sent.lastIncludedTerm), sent.to, sent.to, fact->server);
+}
+
 }  // namespace
 
 Story::Story(StoryOptions options, std::string& out)
@@ -84,6 +109,10 @@ void Story::see(const Fact& fact) {
   if (fact.is<BecameLeader>()) own.shown = Lane::Shown::Leader;
   if (fact.is<Crashed>()) own.shown = Lane::Shown::Down;
   if (fact.is<Crashed, Paused, Resumed>()) own.paused = fact.is<Paused>();
+  seeLog(fact);
+  if (fact.is<DiskLost>()) {  // it will pass through its terms again
+    std::erase_if(once_, [&](const auto& it) { return std::get<0>(it) == fact.server.value; });
+  }
 
   const auto* accepted = fact.as<AppendAccepted>();
   if (accepted && accepted->entries > 0) unheard_[fact.server.value] = accepted->matchIndex;
@@ -96,6 +125,22 @@ void Story::see(const Fact& fact) {
     Asked& asked = asked_[{fact.server.value, messageName(message)}];
     if (asked.term != termOf(message)) asked = {termOf(message), fact.time};
   }
+}
+
+// A server that deletes entries appends others in the same step.
+void Story::seeLog(const Fact& fact) {
+  KnownLog& log = logs_[fact.server];
+  if (const auto* started = fact.as<Started>()) log.end = {started->lastIndex, started->lastTerm};
+  if (const auto* appended = fact.as<EntriesAppended>()) {
+    const std::uint64_t last = appended->entries.size() - 1;
+    log.end = {appended->first + last, appended->entries[last].term};
+  }
+  if (const auto* installed = fact.as<SnapshotInstalled>()) {
+    log.end = {installed->lastIncludedIndex, installed->lastIncludedTerm};
+  }
+  const auto* crashed = fact.as<Crashed>();
+  if (crashed || fact.is<DiskLost>()) log.unsaved.reset();
+  if (crashed && isUnsaved(*crashed)) log.unsaved = log.end;
 }
 
 void Story::seeAnswer(const Fact& fact) {
@@ -193,6 +238,22 @@ bool Story::waitsForDisk(const Group& group) const {
                               [&](const Group& each) { return std::ranges::any_of(each, leaves); });
 }
 
+// Teller::surplus, when the follower has just heard of its leader or first matches its whole log.
+std::optional<LogEnd> Story::newSurplus(const Group& group) {
+  const auto* accepted = find<AppendAccepted>(group);
+  if (!accepted) return std::nullopt;
+  const Fact& fact = group.front();
+  const LogEnd own = logs_[fact.server].end;
+  if (own.index <= accepted->matchIndex || own.term >= fact.term) return std::nullopt;
+  const Lane& leader = lane(accepted->leader);
+  if (leader.shown != Lane::Shown::Leader || leader.term != fact.term ||
+      logs_[accepted->leader].end.index != accepted->matchIndex) {
+    return std::nullopt;
+  }
+  const bool isNew = once_.emplace(fact.server.value, 0, fact.term.value, "surplus").second;
+  return isNew || find<LeaderHeard>(group) ? std::optional(own) : std::nullopt;
+}
+
 void Story::tellGroup(const Group& group) {
   if (opening_ && !opening_->add(group, options_.explained)) endOpening();
   for (const Fact& fact : group) see(fact);
@@ -224,7 +285,9 @@ Story::Line Story::lineOf(const Group& group) {
   const Teller teller{.group = &group,
                       .names = &options_.names,
                       .servers = options_.servers,
-                      .waitsForDisk = waitsForDisk(group)};
+                      .waitsForDisk = waitsForDisk(group),
+                      .unsaved = logs_[front.server].unsaved,
+                      .surplus = newSurplus(group)};
   Line line{.time = front.time,
             .steps = {front.step},
             .subjects = subjects,
@@ -232,10 +295,19 @@ Story::Line Story::lineOf(const Group& group) {
             .others = teller.listed(),
             .teller = teller,
             .lanes = lanes_};
+  const auto isNew = [&](ServerId other, std::string what) {
+    return once_.emplace(front.server.value, other.value, front.term.value, std::move(what)).second;
+  };
+  const std::string vote = repeatedVote(group, options_.names, isNew);
+  const std::string snapshot = lateSnapshot(group, options_.names, isNew);
+  if (!vote.empty() || line.text.empty()) {
+    line.text = vote + snapshot;
+    line.teller.reset();
+  }
   if (line.text.empty()) return line;
   for (const Fact& fact : group) {
-    const auto* vote = fact.as<VoteCounted>();
-    if (vote && vote->granted) line.sort = Line::Sort::Votes;
+    const auto* counted = fact.as<VoteCounted>();
+    if (counted && counted->granted && vote.empty()) line.sort = Line::Sort::Votes;
     if (fact.is<BecameLeader>()) line.sort = Line::Sort::Elected;
     if (const auto* late = fact.as<MessageIgnored>(); late && late->why == Ignored::ElectionOver) {
       line.sort = Line::Sort::LateVote;
@@ -380,7 +452,8 @@ bool Story::mergeVotes(Line& line) {
     }
     if (at->sort == Line::Sort::Elected && line.sort == Line::Sort::LateVote) {
       at->text.resize(at->text.size() - lateVotes(at->others).size());
-      at->others = at->others | line.others;
+      const auto* elected = at->teller ? find<BecameLeader>(*at->teller->group) : nullptr;
+      at->others = at->others | (elected ? line.others - elected->votes : line.others);
       at->text += lateVotes(at->others);
       addSteps(at->steps, line.steps);
       return true;

@@ -101,6 +101,11 @@ class Story : public FactSink {
     std::uint64_t count;
   };
 
+  struct KnownLog {  // of one server
+    LogEnd end;
+    std::optional<LogEnd> unsaved;  // as in Teller
+  };
+
   using Group = std::vector<Fact>;  // the facts of one step or action
 
   void endInstant();
@@ -108,8 +113,10 @@ class Story : public FactSink {
   void endOpening();
   void begin();
   bool waitsForDisk(const Group& group) const;
+  std::optional<LogEnd> newSurplus(const Group& group);
   bool repeats(const Group& group);
   void see(const Fact& fact);
+  void seeLog(const Fact& fact);
   void seeHeartbeat(const Fact& fact);
   void seeAnswer(const Fact& fact);
   void details(const Group& group, bool before);
@@ -133,6 +140,7 @@ class Story : public FactSink {
   std::optional<Time> lastTime_;  // of the last line
   std::vector<Lane> lastLanes_;
   std::vector<Lane> lanes_;
+  std::map<ServerId, KnownLog> logs_;
   // For each server, the last index that it has stored without a known acknowledgement.
   std::map<std::uint32_t, Index> unheard_;
   // Requests for votes and pre-votes: the latest term, and the time of the first.

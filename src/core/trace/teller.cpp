@@ -115,7 +115,7 @@ struct Telling {
                        {"waitsForDisk", yes(its.waitsForDisk)},
                        {"currentTerm", phrase.gap(first.term)}};
     std::vector<Phrase::Fields> fields = {own, more};
-    const auto add = [&](const auto* what) {
+    [[maybe_unused]] const auto add = [&](const auto* what) {
       if (what) fields.emplace_back(*what);
     };
     (add(find<Kinds>(group)), ...);
@@ -133,6 +133,8 @@ struct Telling {
   std::string all() const;
   std::string election() const;
   std::string votes() const;
+  std::string restart() const;
+  Clause surplus() const;
   std::string clausesOf() const;
   Texts context() const;
   std::optional<Clause> clauseOf(const Fact& fact, const Texts& others) const;
@@ -151,6 +153,7 @@ std::string Telling::all() const {
                             {{"why", reasonOf<VoteRefused>()}});
   }
   if (has<BecameLeader>() || has<VoteCounted>()) return votes();
+  if (has<Started>() && its.unsaved) return restart();
   if (!has<MessageLost>()) return clausesOf();
   return say<MessageLost>(
       "[$who's $message does not reach $whom"
@@ -209,6 +212,35 @@ std::string Telling::votes() const {
        {"have", text(all.size())},
        {"noop", noop ? entriesInFull(noop->first, noop->entries) : ""},
        {"why", leader ? "" : reasonOf<VoteCounted>()}});
+}
+
+// A server restarts after a crash with an unfinished write.
+std::string Telling::restart() const {
+  const Started& started = *find<Started>(group);
+  const LogEnd before = its.unsaved.value_or(LogEnd());
+  return say<>(
+      "$who $deed: {isLost?[its log|their logs] ended in $before before the crash, but that entry "
+      "was not yet on disk|the crash interrupted a write, and only what was on disk remains} "
+      "(thesis §3.8).",
+      {{"deed", predicate(first, *its.names, who.size() > 1)},
+       {"isLost", yes(before != LogEnd{started.lastIndex, started.lastTerm})},
+       {"before", entryText(before.index, before.term)}});
+}
+
+// A follower keeps entries for which its leader has no others yet.
+Clause Telling::surplus() const {
+  const Index from = find<AppendAccepted>(group)->matchIndex + 1;
+  const LogEnd last = its.surplus.value_or(LogEnd());
+  const Texts texts = {{"isOne", yes(from == last.index)},
+                       {"from", phrase.gap(from)},
+                       {"last", entryText(last.index, last.term)}};
+  return {say<AppendAccepted>("keep[s] {isOne?$last|[its|their] entries from index $from on}, "
+                              "which leader $leader lacks",
+                              texts),
+          say<AppendAccepted>(": only a conflict deletes an entry, so {isOne?it stays|these stay} "
+                              "until $leader's next entry replaces {isOne?it|them} (§5.3)",
+                              texts),
+          Part::Lead};
 }
 
 // The values of the step's other facts that clauses name.
@@ -271,6 +303,7 @@ std::string Telling::clausesOf() const {
   for (const Fact& fact : group) {
     if (std::optional<Clause> next = clauseOf(fact, others)) all.push_back(std::move(*next));
   }
+  if (its.surplus) all.push_back(surplus());
   std::string out;
   if (const auto* proposal = find<ProposalAccepted>(group)) {
     if (many) return {};

@@ -4,6 +4,7 @@
 // same. The caller chooses these servers.
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,11 +21,27 @@ const W* find(const std::vector<Fact>& group) {
   return nullptr;
 }
 
+// Whether the server had changed something that was not yet on its disk. The reason of its restart
+// (Started) then does not fit, because that says that everything was.
+inline bool isUnsaved(const Crashed& crash) {
+  return crash.writing || crash.durableIndex < crash.lastIndex;
+}
+
+struct LogEnd {  // the last entry of a log
+  Index index = 0;
+  Term term = 0;
+  bool operator==(const LogEnd&) const = default;
+};
+
 struct Teller {
   const std::vector<Fact>* group;  // the facts of one step or action, in order, not empty
   const Names* names;
   std::uint32_t servers;  // in the cluster
   bool waitsForDisk;      // an acknowledgement or a request for votes leaves later
+  // The end of the server's log at its latest crash, if a write was unfinished then.
+  std::optional<LogEnd> unsaved = {};
+  // The end of the server's log, if that has entries of an old term after all those of its leader.
+  std::optional<LogEnd> surplus = {};
 
   // Whole sentences, or an empty text if the story does not need them. `who` are the acting
   // servers; the text is also empty if one sentence cannot name all of them. `whom` is listed(), or

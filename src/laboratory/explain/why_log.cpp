@@ -201,6 +201,30 @@ Answer whyNotLearned(const View& view, const Server& leader, ServerId id, Index 
 
 }  // namespace
 
+ServerSet withSurplus(const View& view) {
+  const Server* leader = leaderOf(view);
+  if (!leader) return {};
+  const Index last = leader->log.lastIndex();
+  if (last < view.committed->lastIndex()) return {};  // it is outdated, or safety is violated
+  return those(view.up & leader->configuration.members(), [&](ServerId id) {
+    const Log& log = view[id].log;
+    return view[id].currentTerm <= leader->currentTerm && log.baseIndex() <= last &&
+           last < log.lastIndex() && log.matches(last, leader->log.lastTerm());
+  });
+}
+
+void saySurplus(const ServerSet& servers, Sentences& answer) {
+  const ServerSet keepers = servers & withSurplus(answer.view);
+  if (keepers.empty()) return;
+  const Server& leader = *leaderOf(answer.view);
+  answer.say(
+      "% {keeps its|keep their} entries from index % on until leader %'s next entry arrives: a "
+      "follower deletes entries only if they conflict with one that the leader sends (§5.3).",
+      keepers, leader.log.lastIndex() + 1, leader.id);
+  answer.say("% has no entry at that index yet. It appends one when a client sends it a command.",
+             leader.id);
+}
+
 Answer whyNotCommitted(const View& view, Index index) {
   Sentences answer(view);
   const Server* leader = leaderOf(view);
@@ -286,8 +310,10 @@ Answer whyNotCommitted(const View& view, Index index, Term term) {
   if (source.log.lastIndex() >= index) {
     return answer.say("% has % in its place (§5.3).", who, placeIn(source.log, index));
   }
-  return answer.say(
-      "% does not have it, and entries flow only from the leader to the others (§5.4.1).", who);
+  answer.say("% does not have it, and entries flow only from the leader to the others (§5.4.1).",
+             who);
+  saySurplus(have, answer);
+  return answer;
 }
 
 Answer whyHeld(const View& view, Index index, Term term) {
@@ -386,8 +412,8 @@ Answer whyLogsDiffer(const View& view, ServerId one, ServerId other) {
       answer.push_back(outside);
     } else if (!silence.empty()) {
       answer.say("Leader % cannot repair %'s log: %.", leader->id, id, silence);
-    } else {
-      sayForgotten(id, answer);
+    } else if (!sayForgotten(id, answer)) {
+      saySurplus({id}, answer);
     }
   }
   return answer;

@@ -22,6 +22,8 @@ inline Index finishedBy(const View& view, ServerId id) {
 }
 // The leader's record of a member. Null if it is not one, or if there is no leader.
 const Progress* progressOf(const View& view, ServerId id);
+// The servers that are up and have the leader's whole log, and entries of an older term after it.
+ServerSet withSurplus(const View& view);
 
 // Sentences and parts of them.
 
@@ -42,6 +44,8 @@ bool sayOldLog(ServerId id, Sentences& answer);
 void sayWhatComesNext(Sentences& answer);
 // Whether `id` has lost entries that it has acknowledged to the leader. If so, tells it.
 bool sayForgotten(ServerId id, Sentences& answer);
+// Tells what the entries wait for that any of these servers has after the leader's whole log.
+void saySurplus(const ServerSet& servers, Sentences& answer);
 // "C is down", "A's messages to C are cut off" … Empty if the two can communicate.
 std::string whyNoTalk(const View& view, ServerId from, ServerId to);
 // The timing requirement (§5.6), as far as the view knows the times: why every election must fail,

@@ -2,9 +2,22 @@
 #include <algorithm>
 
 #include "explain/why.h"
+#include "explain/why_world.h"
 #include "page/recording.h"
 
 namespace raft::page {
+
+namespace {
+
+// The first server that follows the leader, and keeps entries which that one lacks.
+std::optional<ServerId> keeperIn(const explain::View& view) {
+  for (ServerId id : explain::withSurplus(view)) {
+    if (view[id].leader() == explain::leaderOf(view)->id) return id;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
 
 // The questions that make sense now, each with its answer. They hold until the next ones.
 void Recording::noteAnswers() {
@@ -31,6 +44,14 @@ void Recording::noteAnswers() {
             ? "Why does no server know that " + entry + " is committed?"
             : "Why is " + entry + " not committed?",
         explain::whyNotCommitted(view, next), {{"uncommitted", next.value}});
+  }
+  if (const std::optional<ServerId> keeper = keeperIn(view)) {
+    const Index first = explain::leaderOf(view)->log.lastIndex() + 1;
+    explain::Sentences answer(view);
+    explain::saySurplus(view.all(), answer);
+    ask(view.phrase("Why does % still have entry % of term %?", keeper, first,
+                    view[*keeper].log.term(first)),
+        answer, {{"uncommitted", first.value}});
   }
   // A new leader may not know yet that the change is complete.
   const auto& change = view.journal->change();

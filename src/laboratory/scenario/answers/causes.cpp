@@ -6,6 +6,7 @@
 #include "scenario/language/event_question.h"
 #include "trace/phrase.h"
 #include "trace/sentence.h"
+#include "trace/teller.h"
 
 namespace raft::scenario {
 namespace causes {
@@ -62,7 +63,8 @@ std::string clauseOf(const trace::Fact& fact, const trace::Names& names) {
 }
 
 std::string sentenceOf(const trace::Fact& fact, const trace::Names& names) {
-  const bool hasCause = !fact.reason.empty() && !causes::isFault(fact);
+  const bool hasCause =
+      !fact.reason.empty() && !causes::isFault(fact) && !fact.is<trace::Started>();
   return trace::Phrase(names)("At %, %%.", fact.time, clauseOf(fact, names),
                               hasCause ? ": " + fact.reason : "");
 }
@@ -283,6 +285,12 @@ struct Causes::Chain {
   }
 
   // The world.
+  void operator()(const trace::Crashed& f) const {
+    const Index first = std::max(f.durableIndex, before.baseIndex()) + 1;
+    if (first > before.lastIndex()) return;
+    out.push_back(say("% had % only in memory, and only its disk outlasts a crash (thesis §3.8).",
+                      fact.server, trace::entriesInFull(first, before.from(first))));
+  }
   void operator()(const trace::MessageLost& f) const { add(faultOf(f)); }
   // Null if a later fault of its kind has displaced it.
   const Fact* faultOf(const trace::MessageLost& f) const {
@@ -365,8 +373,15 @@ std::vector<std::string> Causes::of(const trace::Fact& fact, const Log& before,
     out.emplace_back("A step of the scenario does this, not a rule of Raft.");
   }
   const bool isCause = out.empty() && !causes::tellsEffect(fact);
-  if (!fact.reason.empty()) out.push_back((isCause ? "Because " : "Here, ") + fact.reason + ".");
-  fact.what.visit(Chain{*this, fact, before, step, out});
+  const Chain chain{*this, fact, before, step, out};
+  const trace::Fact* crash = started ? chain.latest<trace::Crashed>(fact.server) : nullptr;
+  if (crash && isUnsaved(*crash->as<trace::Crashed>())) {
+    out.push_back(chain.say("It has only what is on its disk. At its crash at %, %.", crash->time,
+                            crash->reason));
+  } else if (!fact.reason.empty()) {
+    out.push_back((isCause ? "Because " : "Here, ") + fact.reason + ".");
+  }
+  fact.what.visit(chain);
   if (out.empty()) out.emplace_back("The story gives no further reason.");
   return out;
 }

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "explain/why_world.h"
 #include "scenario/answers/evaluate.h"
 
 namespace raft::scenario {
@@ -246,6 +247,14 @@ struct Explain {
     return explain::Sentences(view).say("% was created by the leader of term % (§5.3).",
                                         place.text(), place.entry.term);
   }
+  // Requires that the server has the entry.
+  Answer whyHas(ServerId holder, const EntryPattern& thing) const {
+    const Place place = *placeOf(thing, scene.logOf(holder));
+    explain::Sentences answer(view);
+    if (place.index > of(explain::authority(view)).log.lastIndex())
+      explain::saySurplus({holder}, answer);
+    return answer.append(originOf(place));
+  }
   Answer inNoLog(const EntryPattern& thing) const {
     explain::Sentences answer(view);
     answer.push_back(scene.say.of(
@@ -280,7 +289,7 @@ struct Explain {
     if (so && c.stage != Stage::InLog)
       return explain::whyNotCommitted(view, place->index, place->entry.term);
     const std::optional<ServerId> holder = first(c.who, std::not_fn(lacks));
-    if (so) return originOf(holder ? *placeOf(c.thing, scene.logOf(*holder)) : *place);
+    if (so) return holder ? whyHas(*holder, c.thing) : originOf(*place);
     const std::optional<ServerId> any = first(c.who, lacks);
     const std::string outside = any ? explain::whyNoMember(view, *any) : "";
     if (!outside.empty()) return {outside};

@@ -128,6 +128,8 @@ struct Answering {
         asked.kinds.empty() || (evidence.obstacle && asked.reading.mentions("fail"));
     const std::optional<Testimony>& found = isOfObstacle ? evidence.obstacle : evidence.event;
     const EventKind& its = found && found->kind ? eventKinds()[*found->kind] : kind;
+    if (its.participle.empty() && its.topics.starts_with("lose entry") && asked.thing && !denied)
+      return scene.say("Why was % lost?", thingText(*asked.thing, scene));
     if (its.participle.empty()) return scene.say("Why is it that %?", out.verdict);
     return questionOf(asked, its, denied && !isOfObstacle, scene);
   }

@@ -7,6 +7,9 @@ import { prose } from "../drawing/prose";
 import {
   aboutEntry, type Ask, asking, committedAt, nothing, type OpenQuestion, openQuestionsAt,
 } from "./ask";
+import { aboutLoss, type Loss, lossesAt, toldLoss } from "./losses";
+
+const mostLosses = 3;  // that have a question at one moment
 
 /** The most likely one first. None assumes what the page does not show at this moment. */
 export function questionsAt(moment: Moment): Question[] {
@@ -71,6 +74,7 @@ export function why(changed: () => void, ask?: Ask): Why {
     shown = "";
     changed();
   });
+  own?.form.addEventListener("submit", () => { clicked = undefined; });
   const body = el("div",
     { className: "in", tabIndex: 0, role: "group", "aria-label": "Question and answer" });
   const close = el("button",
@@ -84,8 +88,8 @@ export function why(changed: () => void, ask?: Ask): Why {
   let questions: Question[] = [];
   let others: OpenQuestion[] = [];
   let chosen = "";
-  let clicked: { index: number; term: number } | undefined;  // in a page without a core
-  let aboutClicked: Question | undefined;
+  let clicked: { index: number; term: number } | undefined;
+  let aboutClicked: Question | undefined;  // in a page without a core
   let shown = "";
   let origin: Element | null = null;
 
@@ -110,6 +114,7 @@ export function why(changed: () => void, ask?: Ask): Why {
   }
 
   function chooseOpen(question: OpenQuestion): void {
+    clicked = undefined;
     own!.asked = question;
     changed();
     body.focus();
@@ -119,8 +124,7 @@ export function why(changed: () => void, ask?: Ask): Why {
     const term = moment.servers[server]?.log?.[index]?.term;
     if (term === undefined) return;
     open(true);
-    if (own) own.asked = aboutEntry(`entry ${index} of term ${term}`);
-    else clicked = { index, term };
+    clicked = { index, term };
     changed();
     body.focus();
   }
@@ -136,6 +140,28 @@ export function why(changed: () => void, ask?: Ask): Why {
       ? recorded : plainlyAbout(moment, index, term);
   }
 
+  // The question about the clicked entry follows its fate.
+  function followClicked(moment: Moment, losses: Loss[]): void {
+    aboutClicked = undefined;
+    if (!clicked) return;
+    const { index, term } = clicked;
+    const loss = losses.find((each) => each.index === index && each.term === term);
+    if (!own) aboutClicked = loss ? toldLoss(loss, moment) : questionAbout(moment, index, term);
+    else own.asked = loss ? aboutLoss(loss, moment) : aboutEntry(`entry ${index} of term ${term}`);
+  }
+
+  function gather(moment: Moment): void {
+    const isClicked = ({ index }: Loss): number => Number(index === clicked?.index);
+    const losses = lossesAt(moment).sort((a, b) => isClicked(b) - isClicked(a));
+    const offered = losses.slice(0, mostLosses);
+    questions = questionsAt(moment);
+    if (own) {
+      others = [...offered.map((loss) => aboutLoss(loss, moment)),
+        ...openQuestionsAt(moment, questions)];
+    } else questions.push(...offered.map((loss) => toldLoss(loss, moment)));
+    followClicked(moment, losses);
+  }
+
   function draw(): void {
     const asked = own?.asked.condition;
     const now = asked ? undefined
@@ -147,7 +173,7 @@ export function why(changed: () => void, ask?: Ask): Why {
     const button = (question: string, act: () => void): HTMLElement =>
       el("button", { type: "button", className: "ask", on: { click: act } }, question);
     const more = [
-      ...questions.filter((each) => each !== now).map(({ question }) =>
+      ...questions.filter(({ question }) => question !== now?.question).map(({ question }) =>
         button(question, () => choose(question))),
       ...others.filter(({ condition }) => condition !== asked)
         .map((each) => button(each.question, () => chooseOpen(each))),
@@ -165,9 +191,7 @@ export function why(changed: () => void, ask?: Ask): Why {
     get isOpen() { return isOpen; },
     show(moment) {
       if (!isOpen) return;
-      questions = questionsAt(moment);
-      aboutClicked = clicked && questionAbout(moment, clicked.index, clicked.term);
-      others = own ? openQuestionsAt(moment, questions) : [];
+      gather(moment);
       own?.show(moment);
       draw();
     },
