@@ -1,6 +1,6 @@
 title: "16. A log that does not grow for ever"
 about: |
-  A client sends one command after another. After every five entries, a server saves its state as a
+  A client sends one command after another. After every few entries, a server saves its state as a
   snapshot, the wide block at the beginning of its log, and discards older entries.
 
   C was down for a moment and missed a few entries. A still had them and sent them.

@@ -102,9 +102,9 @@ test("a line across the ring cuts all links that it crosses", async () => {
 test("a message is lost, held, duplicated or delivered at once", async () => {
   for (const [action, kind, becomes] of [
     ["Drop", "messageLost", /is lost/],
-    ["Duplicate", "messageDuplicated", /and its copy/],
-    ["Hold for a second", null, /takes 1000 ms/],
-    ["Deliver now", null, /takes 0\.001 ms/],
+    ["Duplicate", "messageDuplicated", /gets a copy/],
+    ["Hold for a second", null, /arrives in 1000 ms/],
+    ["Deliver now", "messageDelivered", /arrives now/],
   ]) {
     const page = await open(file);
     const before = await goToTime(page, 13_000);
@@ -114,10 +114,8 @@ test("a message is lost, held, duplicated or delivered at once", async () => {
     const text = await textOf(page);
     assert.match(text, becomes);
     const after = await factsOf(page);
-    const sent = (lines) => lines.filter((line) => timeOf(line) < 12_000).length;
-    // The new step adds one fact. All others before the message was sent stay the same.
-    assert.equal(sent(after), sent(before) + 1);
-    if (kind) assert.ok(after.some((line) => line.includes(`"${kind}"`)), kind);
+    assert.deepEqual(after.slice(0, before.length), before);
+    if (kind) assert.equal(JSON.parse(after[before.length + 1]).kind, kind);
     await page.close();
   }
 });
@@ -138,7 +136,7 @@ test("keys reach the next message, and then the one after it", async () => {
   assert.equal(await menu.getAttribute("aria-label"), first, "after the last one, the first again");
   await keys.press("d");
   await done(page, "is lost");
-  assert.match(await textOf(page), /message: \{[BC] -> A: is lost\}/);
+  assert.match(await textOf(page), /in flight: \{[BC] -> A: message 1 is lost\}/);
   await keys.press("Control+z");
   await done(page, "Original scenario");
   await page.close();
@@ -163,19 +161,19 @@ test("a message is moved along its way", async () => {
   await page.mouse.move(...at(share - 0.1));
   await page.mouse.move(...at(share - 0.15));
   await page.mouse.up();
-  await done(page, "vote B → A takes");
+  await done(page, "vote B → A arrives in");
   const after = (await factsOf(page)).find((line) =>
     /"messageDelivered"/.test(line) && /"from":"B"/.test(line));
   assert.ok(timeOf(after) > timeOf(before), "nearer to its sender, it arrives later");
   await page.close();
 });
 
-test("later steps that an action makes impossible become remarks", async () => {
-  const { page, text } =
+test("later steps that an action makes impossible stay, and are skipped", async () => {
+  const { page, text, after } =
     await acting((page) => choose(page, "A", "Crash"), "A crashes", "crash: A");
-  assert.match(text, /^ {4}partition: \[\[A\], \[B, C\]\]$/m);
-  assert.match(text, /^ {4}# propose: {command: SetX=11, to: A}$/m);
-  assert.match(text, /^ *#.* SetX=11 is committed( {2}#.*)?$/m);
+  assert.match(text, /^ {4}propose: {command: SetX=11, to: A}$/m);
+  assert.ok(after.some((line) => /Skipped 'propose: .*A is down/.test(line)));
+  assert.ok(after.some((line) => line.includes('"partitioned"')));
   await page.close();
 });
 

@@ -33,10 +33,14 @@ test("200 runs are the same as in the terminal, to the byte", async () => {
       .map((name) => join("scenarios", name));
     let end = 0; // of the run before, in `all`
     for (const { path, scenario } of JSON.parse(all).runs) {
-      const file = { path, text: scenario, seed: String(seed) };
+      // At the end, the seed moves no line.
+      const seeded = /^seed: \d+/m.test(scenario) ? scenario.replace(/^seed: \d+/m, `seed: ${seed}`)
+        : `${scenario}seed: ${seed}\n`;
+      const file = { path, text: seeded };
       assert.deepEqual(JSON.parse(await ask({ what: "load", file })).mistakes, [], path);
       const text = await ask({ what: "run", facts: 1e6 });
-      const run = text.slice('{"over":true,"part":'.length, -1);
+      const run = text.slice('{"over":true,"part":'.length, -1)
+        .replace(JSON.stringify(seeded), () => JSON.stringify(scenario));
       assert.ok(text.startsWith('{"over":true'), path);
       // Without a rule, a leader commits what it does not in the terminal.
       const isMutant = scenario.includes("\n# Mutant: ");

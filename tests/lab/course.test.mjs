@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { drawn, open } from "../page/support.mjs";
-import { server, textOf } from "./acting.mjs";
+import { done, server, textOf } from "./acting.mjs";
 import { handIn, lessonOf, make, nowOf, openLesson } from "./learner.mjs";
 import { hand, says, writeLab } from "./page.mjs";
 import { solutions } from "./solutions.mjs";
@@ -29,8 +29,7 @@ for (const [place, [name, { right, wrong }]] of Object.entries(solutions).entrie
     await lesson.getByText(deadEnds.has(place + 1) ? /^Too late/ : "task is not solved").waitFor();
     assert.match(await handIn(page), /^no .* do not reach the lesson's goal$/m);
     await lesson.getByRole("button", { name: "Try again" }).click();
-    await page.locator(".futures").waitFor({ state: "hidden" });
-    await drawn(page);
+    await done(page, "Try again");
     assert.equal(await nowOf(page), opens);
 
     await fast(page);

@@ -1,18 +1,13 @@
-// A learner solves a lesson in Firefox. Puppeteer drives it, since Playwright needs its own build.
+// A learner solves a lesson in Firefox.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { folder, load } from "../page/support.mjs";
+import { firefox } from "./firefox.mjs";
 import { writeLab } from "./page.mjs";
 
 test("Firefox solves the first lesson, with a reload on the way, and goes back", async (t) => {
   const file = await writeLab();
-  const browser = await load("puppeteer-core").launch({
-    browser: "firefox", executablePath: process.env.FIREFOX, timeout: 120_000,
-    defaultViewport: { width: 1440, height: 900 }, env: { ...process.env, HOME: folder },
-    // Firefox would otherwise contact its own services.
-    extraPrefsFirefox: { "network.dns.disabled": true, "network.proxy.type": 0 },
-  });
+  const browser = await firefox();
   t.after(() => browser.close());
   const page = await browser.newPage();
   const errors = [];

@@ -47,11 +47,10 @@ def main(folder, raftlab, test, *more_pages):
         print(f"the lab is not built in {lab}: run `./dev lab`")
         return 1
     name = pathlib.Path(test).name
-    if name == "firefox.test.mjs":
-        os.environ["FIREFOX"] = shutil.which("firefox-esr") or ""
-        if not os.environ["FIREFOX"]:
-            print("not installed: Firefox ESR")
-            return SKIPPED
+    os.environ["FIREFOX"] = shutil.which("firefox-esr") or ""
+    if name in ("firefox.test.mjs", "random.test.mjs") and not os.environ["FIREFOX"]:
+        print("not installed: Firefox ESR")
+        return SKIPPED
     if name not in NODE_ALONE:
         page = pathlib.Path(__file__).resolve().parent.parent / "page" / "run.py"
         return subprocess.run([sys.executable, page, folder / "page_tests", raftlab, "", test],

@@ -68,7 +68,7 @@ test("a reload and Back keep the learner's work, until they try again", async ()
   assert.match(await handIn(page), /^yes +3 +ada\.yaml/m);
   await page.getByRole("slider").press("End");
   await click(page, "Try again");
-  await page.locator(".futures").waitFor({ state: "hidden" });
+  await done(page, "Try again");
   await page.reload();
   await showsLesson(page, 3);
   assert.equal(await textOf(page), third);

@@ -18,7 +18,7 @@ const ask = worker();
 function inTerminal(text) {
   writeFileSync(path, text);
   const { status, stderr } = spawnSync(process.env.RAFTLAB,
-    ["run", path, "--seed", "1", "--html", page], { encoding: "utf8" });
+    ["run", path, "--html", page], { encoding: "utf8" });
   if (status !== 0 && status !== 1) return { said: stderr.replace(/\s+/g, " ") };
   const [, packed] = /id="runs">([^<]*)/.exec(readFileSync(page, "utf8"));
   const { runs: [run] } = JSON.parse(gunzipSync(Buffer.from(packed, "base64")));
@@ -26,7 +26,7 @@ function inTerminal(text) {
 }
 
 async function inLab(text) {
-  const { mistakes } = JSON.parse(await ask({ what: "load", file: { path, text, seed: "1" } }));
+  const { mistakes } = JSON.parse(await ask({ what: "load", file: { path, text } }));
   if (mistakes.length > 0) return { said: mistakes[0].message };
   const { part } = JSON.parse(await ask({ what: "run", facts: 1e6 }));
   return { run: { ...part, scenario: "" }, printed: await ask({ what: "print" }) };

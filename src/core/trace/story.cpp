@@ -313,6 +313,8 @@ Story::Line Story::lineOf(const Group& group) {
       line.sort = Line::Sort::LateVote;
       line.others = {late->envelope.from};
     }
+    const auto* link = fact.as<LinkChanged>();
+    if (link && link->before.up != link->after.up) line.links.push_back(*link);
     const auto* expected = fact.as<Expected>();
     if (isFinding(fact) || (expected && !expected->holds)) line.tone = Page::Tone::Alarm;
   }
@@ -419,7 +421,8 @@ void addSteps(std::vector<std::uint64_t>& to, const std::vector<std::uint64_t>& 
 }  // namespace
 
 void Story::hold(Line line) {
-  const bool merged = mergeListed(line) || mergeVotes(line) || mergeSubjects(line);
+  const bool merged =
+      mergeListed(line) || mergeVotes(line) || mergeSubjects(line) || mergeLinks(line);
   if (!merged) held_.push_back(std::move(line));
 }
 
@@ -484,6 +487,16 @@ bool Story::mergeSubjects(Line& line) {
   last.lanes = std::move(line.lanes);
   for (std::string& each : line.explanations) last.explanations.push_back(std::move(each));
   last.text = last.teller->tell(last.subjects, last.teller->listed());
+  return true;
+}
+
+bool Story::mergeLinks(const Line& line) {
+  if (held_.empty() || held_.back().links.empty() || line.links.empty()) return false;
+  Line& last = held_.back();
+  if (last.links.front().after.up != line.links.front().after.up) return false;
+  addSteps(last.steps, line.steps);
+  last.links.append_range(line.links);
+  last.text = linksText(last.links, options_.names);
   return true;
 }
 

@@ -80,8 +80,9 @@ class Story : public FactSink {
     Page::Tone tone = Page::Tone::Plain;
     enum class Sort : std::uint8_t { Other, Votes, Elected, LateVote } sort = Sort::Other;
     ServerSet others = {};  // the servers with late votes, or those that the teller lists
-    std::optional<Teller> teller = {};  // for `text`, valid only in this instant
-    std::vector<Lane> lanes;            // after it
+    std::optional<Teller> teller = {};    // for `text`, valid only in this instant
+    std::vector<Lane> lanes;              // after it
+    std::vector<LinkChanged> links = {};  // that are all cut, or all work again
   };
   struct Heartbeats {  // of one leader, since the last line
     ServerId leader;
@@ -129,6 +130,7 @@ class Story : public FactSink {
   bool mergeVotes(Line& line);
   bool mergeListed(const Line& line);
   bool mergeSubjects(Line& line);
+  bool mergeLinks(const Line& line);
   std::string lateVotes(const ServerSet& voters) const;
   bool repeatsLine(const Line& line);
   void tellRepeated();

@@ -273,6 +273,30 @@ TEST(Story, HasNoCharacterBeyondAsciiWhenAsked) {
   EXPECT_NE(out.find("??? -> sec. "), std::string::npos) << out;
 }
 
+TEST(Story, LinksThatChangeTogetherShareASentence) {
+  std::string out;
+  std::vector<std::string> told;
+  Story story({.names = abc,
+               .servers = 3,
+               .listener = [&](const auto& sentence) { told.emplace_back(sentence.text); }},
+              out);
+  std::uint64_t step = 0;
+  const auto change = [&](ServerId from, ServerId to, bool isUp) {
+    LinkChanged it{from, to, {}, {}};
+    it.before.up = !isUp;
+    it.after.up = isUp;
+    story.told({.time = milliseconds(10), .step = ++step, .what = it});
+  };
+  change(1, 2, false);
+  change(2, 1, false);
+  change(3, 1, false);
+  change(1, 2, true);
+  change(2, 1, true);
+  story.finish();
+  EXPECT_EQ(told, (std::vector<std::string>{"The links between A and B and from C to A are cut.",
+                                            "The link between A and B works again."}));
+}
+
 // The first fact of each kind and shade in several runs, with its reason.
 struct FirstOfEachKind : FactSink {
   void told(const Fact& fact) override {

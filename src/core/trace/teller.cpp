@@ -341,6 +341,21 @@ std::string Teller::tell(const ServerSet& who, const ServerSet& whom) const {
   return Telling{*this, who, whom}.all();
 }
 
+std::string linksText(const std::vector<LinkChanged>& links, const Names& names) {
+  std::vector<std::string> named;
+  for (auto at = links.begin(); at != links.end(); ++at) {
+    const auto back = std::ranges::find_if(
+        links, [&](const LinkChanged& each) { return each.from == at->to && each.to == at->from; });
+    if (back < at) continue;
+    const bool isBoth = back != links.end();
+    named.push_back((isBoth ? "between " : "from ") + names.of(at->from) +
+                    (isBoth ? " and " : " to ") + names.of(at->to));
+  }
+  const bool isUp = links.front().after.up;
+  if (named.size() == 1) return "The link " + named[0] + (isUp ? " works again." : " is cut.");
+  return "The links " + text::andList(named) + (isUp ? " work again." : " are cut.");
+}
+
 ServerSet Teller::listed() const {
   const auto* refused = find<VoteRefused>(*group);
   const auto* counted = find<VoteCounted>(*group);

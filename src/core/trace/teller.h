@@ -51,6 +51,9 @@ struct Teller {
   ServerSet listed() const;
 };
 
+// One sentence for directions of links that are all cut, or that all work again.
+std::string linksText(const std::vector<LinkChanged>& links, const Names& names);
+
 using Notions = std::uint32_t;  // a bit for each notion that has been explained
 
 // An explanation of each new notion in the group: "(A term is …)". Adds them to `known`.

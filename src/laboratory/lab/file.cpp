@@ -2,7 +2,6 @@
 
 #include "raft/assert.h"
 #include "raft/fields.h"
-#include "scenario/language/words.h"
 
 namespace raft::lab {
 namespace {
@@ -29,7 +28,6 @@ Event eventOf(Arguments& its) {
 
 File fileOf(Arguments file) {
   File out{.path = std::string(file.text()), .text = std::string(file.text())};
-  out.seed = scenario::parseCount(file.text());
   while (file.hasNext()) out.tree.take(eventOf(file));
   return out;
 }

@@ -1,7 +1,5 @@
 // A scenario's file, as parsed by a YAML parser in JavaScript.
 #pragma once
-#include <cstdint>
-#include <optional>
 #include <string>
 
 #include "lab/arguments.h"
@@ -12,11 +10,10 @@ namespace raft::lab {
 struct File {
   std::string path = {};  // its name
   std::string text = {};
-  std::optional<std::uint64_t> seed = {};  // instead of the scenario's own
   scenario::YamlTree tree = {};
 };
 
-// Requires the name, the text, the seed or nothing, and the events of lab/ui/events.ts.
+// Requires the name, the text, and the events of lab/ui/events.ts.
 File fileOf(Arguments file);
 
 }  // namespace raft::lab

@@ -102,7 +102,7 @@ Scenario Futures::scenarioOf(std::size_t moment, std::uint64_t future) {
 const Run& Futures::past(std::size_t moment) {
   if (pasts_.size() > mostPasts) pasts_.clear();
   if (pasts_.empty()) {
-    pasts_.emplace(0, Run(scenario_, {.seed = seed_, .skipsImpossible = true}));
+    pasts_.emplace(0, Run(scenario_, {.skipsImpossible = true}));
   }
   const auto& [known, run] = *std::prev(pasts_.upper_bound(moment));
   if (known == moment) return run;

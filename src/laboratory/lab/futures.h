@@ -7,7 +7,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string_view>
 
 #include "scenario/run/run.h"
@@ -17,8 +16,7 @@ namespace raft::lab {
 class Futures {
  public:
   // `scenario` must outlive it.
-  Futures(const scenario::Scenario& scenario, std::optional<std::uint64_t> seed)
-      : scenario_(scenario), seed_(seed) {}
+  explicit Futures(const scenario::Scenario& scenario) : scenario_(scenario) {}
 
   // Both name a moment by the number of calls of Run::advance() before it, and a future by the seed
   // of its chance.
@@ -30,7 +28,6 @@ class Futures {
   const scenario::Run& past(std::size_t moment);
 
   const scenario::Scenario& scenario_;
-  std::optional<std::uint64_t> seed_;
   std::map<std::size_t, scenario::Run> pasts_ = {};  // by moment
 };
 

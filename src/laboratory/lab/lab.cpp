@@ -42,9 +42,8 @@ constexpr std::string_view mutant = "# Mutant: commit-of-earlier-term";
 struct Lab::Playing {
   std::string path;
   std::string text;
-  std::optional<std::uint64_t> seed;
   scenario::Scenario scenario;
-  scenario::Run run{scenario, {.seed = seed}};
+  scenario::Run run{scenario};
   page::Recording recording{run};
   trace::Narrator narrator{recording, run.names()};
   struct Moment {  // after a call of Run::advance()
@@ -53,7 +52,7 @@ struct Lab::Playing {
     scenario::Spot spot;
   };
   std::vector<Moment> moments = {};
-  Futures futures{scenario, seed};
+  Futures futures{scenario};
 
   std::size_t momentAt(Time time) const {
     return static_cast<std::size_t>(std::ranges::upper_bound(moments, time, {}, &Moment::time) -
@@ -70,15 +69,15 @@ std::string Lab::load(Arguments arguments) {
   Json out = {{"mistakes", listOf(its.mistakes)}, {"warnings", Json::array()}};
   if (its.scenario) {
     out["warnings"] = listOf(its.scenario->warnings);
-    playing_.reset(new Playing{std::move(file.path), std::move(file.text), file.seed,
-                               std::move(*its.scenario)});
+    playing_.reset(
+        new Playing{std::move(file.path), std::move(file.text), std::move(*its.scenario)});
   }
   return textOf(out);
 }
 
 std::string Lab::run(std::uint32_t facts) {
   RAFT_ASSERT(playing_, "a scenario is loaded");
-  auto& [path, text, seed, scenario, run, recording, narrator, moments, futures] = *playing_;
+  auto& [path, text, scenario, run, recording, narrator, moments, futures] = *playing_;
   const std::size_t enough = recording.facts() + facts;
   while (!run.done() && recording.facts() < enough) {
     run.advance(&narrator);
@@ -100,7 +99,7 @@ std::string Lab::why(std::uint32_t place, std::string_view question) const {
   if (!condition.value) return textOf({{"wrong", condition.wrong}});
   const std::vector<Playing::Moment>& moments = playing_->moments;
   const auto there = std::ranges::upper_bound(moments, place, {}, &Playing::Moment::facts);
-  scenario::Run run(playing_->scenario, {.seed = playing_->seed, .followed = &*condition.value});
+  scenario::Run run(playing_->scenario, {.followed = &*condition.value});
   for (auto at = moments.begin(); at != moments.end() && at <= there; ++at) run.advance();
   const scenario::Explanation is = run.why(*condition.value);
   return textOf({{"condition", condition.value->text},
@@ -176,7 +175,9 @@ bool Lab::hasMutant() const { return playing_ && playing_->text.contains(mutant)
 
 Measurement& Lab::measurement() {
   RAFT_ASSERT(playing_, "a scenario is loaded");
-  const std::string& text = playing_->text;
+  scenario::Scenario anySeed = playing_->scenario;  // a measurement has its own seeds
+  anySeed.world.seed = 0;
+  const std::string text = remark() + scenario::textOf(anySeed);
   if (measurements_.size() == mostMeasurements && !measurements_.contains(text)) {
     measurements_.clear();
   }

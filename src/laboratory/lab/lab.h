@@ -57,7 +57,7 @@ class Lab {
 
   struct Playing;
   std::unique_ptr<Playing> playing_;
-  std::map<std::string, Measurement> measurements_;  // by the text of the scenario
+  std::map<std::string, Measurement> measurements_;  // by the scenario, without its seed
 };
 
 }  // namespace raft::lab

@@ -1,7 +1,7 @@
 // The WebAssembly module, called with texts. lab/lab.h describes its functions.
 
-type Name =
-  "load" | "run" | "why" | "futures" | "future" | "measure" | "measured" | "print" | "broken";
+type Name = "load" | "run" | "why" | "spot" | "judge" |
+  "futures" | "future" | "measure" | "measured" | "print" | "broken";
 
 /** All functions return a text. broken() has the failed assertion, if the core has stopped. */
 type Exports = Record<Name, (count?: number) => number> & {

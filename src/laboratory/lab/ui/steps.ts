@@ -1,16 +1,21 @@
-// Writes a new step into the text of a scenario, at its time. Everything else stays unchanged,
-// except for two times: a step `after` the new one counts from there, and the run ends later.
+// Writes a new step into the text of a scenario, at its moment. Everything else stays unchanged,
+// except that a step `after` the new one counts from there, that the run ends later, and that it
+// skips what the new step makes impossible.
 import { isMap, isScalar, isSeq, type Node, type Pair, type Scalar } from "yaml";
 import { documentsOf, isEmpty, normalized } from "./documents";
 import { isBlock, textOf } from "./scalars";
 
+/** An action, and the result of Lab::spot() for its moment. Times are microseconds. */
 export interface Step {
-  /** Microseconds. It acts after all steps that have acted by then. */
+  /** "crash: B" */
+  action: string;
   time: number;
-  /** The lines of its actions: "crash: B". */
-  actions: string[];
-  /** The times of the scenario's steps, as far as the facts show them. */
-  acted: number[];
+  /** Its place among the steps. */
+  index: number;
+  /** When the step before it was done. */
+  since: number;
+  /** Absent: it follows all events of its time. */
+  afterEvents?: number;
 }
 
 export interface Written {
@@ -18,8 +23,6 @@ export interface Written {
   /** The first line of the new step, from 1, and how many there are. */
   line: number;
   lines: number;
-  /** The number of lines replaced: an old step for the same messages. */
-  gone: number;
 }
 
 interface Edit {
@@ -30,6 +33,7 @@ interface Edit {
 
 /** The shortest time from the last action to the end of a run. */
 const rest = 1_000_000;
+const skips = "skip impossible actions";
 
 const units: Record<string, number> = { us: 1, "µs": 1, ms: 1e3, s: 1e6, min: 6e7 };
 
@@ -72,12 +76,22 @@ function sealed(text: string): string {
   return text.slice(0, header) + text.slice(header).replace(/^[-+]?(\d?)[-+]?/, "$1-");
 }
 
+// The text with the setting that skips. null if that would change another value.
+function skipping(text: string): string | null {
+  const root = documentsOf(text)[0]?.contents ?? null;
+  if (root && !isEmpty(root) && (!isMap(root) || root.flow)) return null;
+  const range = valueOf(root, skips)?.value?.range;
+  if (range) return `${text.slice(0, range[0])}on${text.slice(range[1])}`;
+  const result = `${text}${skips}: on\n`;
+  return wordsOf(result, text.length, result.length) === wordsOf(text) ? result : null;
+}
+
 /** null if the steps are not on separate lines, or if a new line would change another value. */
 export function write(given: string, step: Step): Written | null {
   const whole = normalized(given);
-  const text = whole.endsWith("\n") ? whole : sealed(whole);
+  const text = skipping(whole.endsWith("\n") || whole === "" ? whole : `${sealed(whole)}\n`);
+  if (text === null) return null;
   const root = documentsOf(text)[0]?.contents ?? null;
-  if (root && !isEmpty(root) && (!isMap(root) || root.flow)) return null;
   const until = valueOf(root, "until")?.value ?? null;
   const end = timeIn(until);
   const later: Edit[] = !until || end === null || end >= step.time + rest ? []
@@ -94,17 +108,13 @@ export function write(given: string, step: Step): Written | null {
 // Writes the first step.
 function begun(text: string, step: Step, later: Edit[], key: Node | null): Written | null {
   const at = key ? lineEnd(text, key.range[1]) : text.length;
-  const gap = at === 0 || text.charAt(at - 1) === "\n" ? "" : "\n";
-  const head = key ? gap : `${gap}${text === "" ? "" : "\n"}steps:\n`;
-  return edited(text, at, head, stepText(step, "  ", " "), later);
+  return edited(text, at, key ? "" : "\nsteps:\n", stepText(step, "  ", " "), later);
 }
 
 function among(
   text: string, items: Node[], key: Node, step: Step, later: Edit[],
 ): Written | null {
-  const times = timesOf(items, step.acted);
-  let index = times.findIndex((time) => time > step.time);
-  if (index < 0) index = times.length;
+  const { index, since } = step;
   const first = items[0]!;
   const start = text.lastIndexOf("\n", first.range[0] - 1) + 1;
   const dash = /^(\s*)-(\s+)/.exec(text.slice(start, first.range[0] + 1));
@@ -112,12 +122,6 @@ function among(
   const [, indent, gap] = dash;
   const before = items[index - 1];
   const at = before ? endOf(text, before, indent!) : lineEnd(text, key.range[0]);
-  const added = stepText(step, indent!, gap!);
-  const old = before ? text.slice(text.lastIndexOf("\n", before.range[0]) + 1, at) : "";
-  if (settles(old) !== "" && settles(old) === settles(added)) {
-    return edited(text, at - old.length, "", added, later, old);
-  }
-  const since = times[index - 1] ?? 0;
   const next = items[index];
   const wait = next && !repeats(next) ? valueOf(next, "after")?.value ?? null : null;
   const left = timeIn(wait);
@@ -125,52 +129,31 @@ function among(
     later.push({ from: wait.range[0], to: wait.range[1],
       text: written(Math.max(0, since + left - step.time)) });
   }
-  const glue = text.charAt(at - 1) === "\n" ? "" : "\n";
-  return edited(text, at, glue, added, later);
+  return edited(text, at, "", stepText(step, indent!, gap!), later);
 }
 
-const stepText = ({ time, actions }: Step, indent: string, gap: string): string =>
-  [`${indent}-${gap}at: ${written(time)}`, ...actions.map((each) => `${indent} ${gap}${each}`)]
+function stepText({ time, afterEvents, action }: Step, indent: string, gap: string): string {
+  const more = afterEvents === undefined ? [action] : [`after events: ${afterEvents}`, action];
+  return [`${indent}-${gap}at: ${written(time)}`, ...more.map((each) => `${indent} ${gap}${each}`)]
     .map((line) => `${line}\n`).join("");
-
-// "12.3 ms A -> B" for a step that only decides about the messages of that link.
-const settles = (step: string): string =>
-  /^\s*- +at: (.+)\n\s+message: \{(\w+ -> \w+): [^:{}]+\}\n$/.exec(step)?.slice(1).join(" ") ?? "";
+}
 
 function edited(
-  text: string, at: number, glue: string, added: string, later: Edit[], old = "",
+  text: string, at: number, head: string, added: string, later: Edit[],
 ): Written | null {
   const applied = (edits: Edit[]): string => edits.sort((a, b) => b.from - a.from)
     .reduce((all, each) => all.slice(0, each.from) + each.text + all.slice(each.to), text);
-  const edit = { from: at, to: at + old.length, text: glue + added };
+  const edit = { from: at, to: at, text: head + added };
   const result = applied([...later, edit]);
   const kept = wordsOf(applied([edit]), at, at + edit.text.length);
-  if (kept !== wordsOf(text, at, edit.to) || wordsOf(result) === null) return null;
-  const before = text.slice(0, at) + glue;
-  return {
-    text: result,
-    line: before.split("\n").length, lines: added.split("\n").length - 1,
-    gone: Math.max(0, old.split("\n").length - 1),
-  };
+  if (kept !== wordsOf(text) || wordsOf(result) === null) return null;
+  const line = (text.slice(0, at) + head).split("\n").length;
+  return { text: result, line, lines: added.split("\n").length - 1 };
 }
 
 /** Whether the step repeats. Then later steps do not wait for it. */
 const repeats = (item: Node): boolean =>
   ["every", "each time"].some((key) => valueOf(item, key) !== null);
-
-// The times of the steps that have acted. Times in the text are exact; facts have the others, such
-// as those that the seed drew from a range.
-function timesOf(items: Node[], acted: number[]): number[] {
-  let before = 0;
-  return items.slice(0, acted.length).map((item, i) => {
-    const at = timeIn(valueOf(item, "at")?.value ?? null);
-    const after = timeIn(valueOf(item, "after")?.value ?? null);
-    if (repeats(item)) return before;
-    const waits = ["at", "after", "when"].some((key) => valueOf(item, key));
-    const told = waits ? acted[i]! : before;
-    return (before = at ?? (after === null ? Math.max(before, told) : before + after));
-  });
-}
 
 /** The beginning of the next line, or the end of the text. */
 function lineEnd(text: string, from: number): number {

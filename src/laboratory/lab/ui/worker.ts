@@ -10,7 +10,8 @@ interface File {
 }
 
 type Request = { id: number } & (
-  | { what: "load"; file: File }
+  | { what: "load" | "judge"; file: File }
+  | { what: "spot"; place: number; time: number }
   | { what: "run"; facts: number }
   | { what: "why"; place: number; condition: string }
   | { what: "futures"; time: number; property: string; first: number; count: number }
@@ -25,10 +26,11 @@ let core: Promise<Core> | null = null;
 
 function answer(it: Core, request: Request): string {
   switch (request.what) {
-    case "load": {
+    case "load": case "judge": {
       const { path, text } = request.file;
-      return it.callWith("load", [path, text, "", ...eventsOf(text).flat()]);
+      return it.callWith(request.what, [path, text, ...eventsOf(text).flat()]);
     }
+    case "spot": return it.callWith("spot", [request.place, request.time]);
     case "run": return it.call("run", request.facts);
     case "why": return it.callWith("why", [request.place, request.condition]);
     case "futures": {

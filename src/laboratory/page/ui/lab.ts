@@ -4,6 +4,7 @@ import type { Landing } from "./data/landing";
 import { damaged } from "./data/open";
 import { dataIn, Unreadable } from "./data/packed";
 import type { Run } from "./data/run";
+import { endOfEvent } from "./data/telling";
 import { Session } from "./editing/session";
 import { Tools } from "./editing/tools";
 import { freeSpeed, isFreePlay } from "./lessons/free-play";
@@ -46,7 +47,8 @@ function focusLike(old: Element | null): void {
 enter(async (stage) => {
   const { scenarios, core } = await open();
   const say = (words: string): void => stage.say(words);
-  const session = new Session(core, { show, grow, say, changed() {
+  const course = scenarios.filter(({ path }) => path.startsWith("course/"));
+  const session = new Session(core, course, { show, grow, say, changed() {
     tools.changed();
     library.changed();
   } });
@@ -65,8 +67,7 @@ enter(async (stage) => {
     const before = spot ? null : stage.shown;
     const { playing, speed, isAtEnd } = before?.player ?? {};
     const at = { ...(spot ?? before!.spot()), run: chosen };
-    const isHere = time !== undefined && run.facts[place ?? -1]?.time === time;
-    if (time !== undefined) at.place = isHere ? place! : 0;
+    if (time !== undefined) Object.assign(at, { place: endOfEvent(run, place ?? Infinity), time });
     const focused = document.activeElement;
     stage.show(run.title,
       () => showRun(run, at, { ...around, kind: "Lab", say, ask, tools, speed, branching: {
@@ -79,8 +80,7 @@ enter(async (stage) => {
     if (spot) scrollTo(0, 0);  // a phone has a lesson's task at the top
     if (spot && session.checked.mistakes.length > 0) tools.editor.open(true);
     const { player } = stage.shown!;
-    if (time !== undefined && !isHere) player.goToTime(time);
-    else if (time === undefined && isAtEnd) player.goToEnd();
+    if (time === undefined && isAtEnd) player.goToEnd();
     player.isSteady = isFreePlay(run.path);
     const isStart = player.isSteady && spot?.place === null;
     if (isStart) {
@@ -91,7 +91,7 @@ enter(async (stage) => {
     // A click that solves a task plays to the result.
     const isSolution = isClick === true && (run.task?.solved ?? -1) > time!;
     if (playing || isStart || isSolution) player.toggle();
-    if (player.playing && isClick && isHere) player.linger();
+    if (player.playing && isClick) player.linger();
     // The ring draws its servers in the next frame.
     requestAnimationFrame(() => requestAnimationFrame(() => focusLike(focused)));
   }

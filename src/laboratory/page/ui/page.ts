@@ -163,7 +163,7 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
     if (hadFocus) time.forward.focus();
   }
 
-  function goTo({ place, server, tab }: Spot): void {
+  function goTo({ place, time: at, server, tab }: Spot): void {
     if (run.foreign) place ??= findings[0]?.place ?? 0;
     const opens = (lesson && run.task?.opens) ?? null;
     if (place === null && opens !== null) return player.goToTime(opens);
@@ -174,12 +174,15 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
       panels.showAll(true);
     }
     player.selected = run.servers[server ?? -1] === undefined ? null : server;
-    player.goTo(place);
+    if (at === undefined) player.goTo(place);
+    else player.goToMoment({ place, time: at });
   }
 
-  const here = (): Spot =>
-    ({ run: spot.run, place: moment?.place ?? null, server: player.selected,
-      tab: panels.isCalm ? null : details.tab });
+  function here(): Spot {
+    const { place, time: at } = player.now;
+    return { run: spot.run, place, time: at > run.facts[place]!.time ? at : undefined,
+      server: player.selected, tab: panels.isCalm ? null : details.tab };
+  }
 
   function copyLink(): void {
     history.replaceState(history.state, "", (around.link ?? write)(here()));
@@ -247,7 +250,7 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
     player, goTo, redraw,
     spot: () => (isFirst ? { ...here(), place: null } : here()),
     leave() {
-      player.pause();
+      player.leave();
       left.abort();
     },
   };

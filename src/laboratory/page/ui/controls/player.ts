@@ -1,9 +1,9 @@
 // The moment that the page shows. The picture depends on nothing else, and time moves only while
 // the run plays.
-import type { Moment } from "../data/moment";
+import type { Moment, When } from "../data/moment";
 import { Replay } from "../data/replay";
 import type { Patch, Run } from "../data/run";
-import { countUpTo, countWhile, Telling, type Told } from "../data/telling";
+import { countUpTo, countWhile, endOfEvent, Telling, type Told } from "../data/telling";
 import { isHeadline } from "./headlines";
 
 /** At the highest speed, the whole run takes at least so many real seconds. */
@@ -59,6 +59,10 @@ export class Player {
     this.speed = fittingSpeed(run);
   }
 
+  get now(): When {
+    return { place: this.place, time: this.time };
+  }
+
   goTo(place: number): void {
     this.pause();
     this.place = Math.max(0, Math.min(this.last, Math.round(place)));
@@ -67,9 +71,27 @@ export class Player {
     this.touch();
   }
 
+  /** If the run has no such moment, as after a change, the time alone decides. */
+  goToMoment({ place, time }: When): void {
+    const { facts, end } = this.run;
+    const since = facts[place]?.time ?? Infinity;
+    if (time < since || time > (facts[place + 1]?.time ?? end)) return this.goToTime(time);
+    this.goTo(place);
+    this.time = time;
+    this.byTime = time > since;
+  }
+
   goToEnd(): void {
     this.goTo(this.last);
+    this.time = Math.max(this.time, this.run.end);
     this.isAtEnd = true;
+  }
+
+  /** Goes to the end of the present event, where an action can follow, and returns that moment. */
+  settle(): Moment {
+    this.place = endOfEvent(this.run, this.place);
+    this.touch();
+    return this.moment();
   }
 
   goToTime(time: number): void {
@@ -81,7 +103,8 @@ export class Player {
 
   /** Goes `count` facts forward; negative: back. */
   step(count: number): void {
-    this.goTo(this.place + count);
+    if (this.place === this.last && count > 0) this.goToEnd();
+    else this.goTo(this.place + count);
   }
 
   /** Goes to the next sentence, or to the previous one. */
@@ -91,23 +114,19 @@ export class Player {
     const shown = this.byTime ? telling.latest(place, this.openings).sentence : null;
     const others = (at: number | undefined): boolean =>
       at === undefined || telling.at(at).sentence !== shown;
-    let next = direction === 1 ? countUpTo(telling.endings, place)
-      : countUpTo(telling.endings, place - 1) - 1;
-    if (!others(telling.endings[next])) next += direction;
-    this.goTo(telling.endings[next] ?? (direction === 1 ? this.afterLastSentence() : 0));
-  }
-
-  private afterLastSentence(): number {
-    const { facts } = this.run;
-    if (!this.isSteady) return this.last;
-    return this.telling.lastOf(facts[Math.min(this.last, this.place + 1)]!.step);
+    let next = direction === 1 ? telling.countTrue(place) : telling.countTrue(place - 1) - 1;
+    if (!others(telling.picture(next))) next += direction;
+    const picture = telling.picture(next);
+    if (picture !== undefined || direction === -1) this.goTo(picture ?? 0);
+    else if (this.isSteady && place < this.last) this.goTo(endOfEvent(this.run, place + 1));
+    else this.goToEnd();
   }
 
   /** Goes to a time just before the fact at `place`. */
   pauseBefore(place: number): void {
     this.goTo(place - 1);
     const next = this.run.facts[place]?.time ?? this.time;
-    this.time = Math.max(this.time, next - Math.min(1000, (next - this.time) / 10));
+    this.time = Math.max(this.time, next - Math.min(1000, Math.ceil((next - this.time) / 10)));
   }
 
   toggle(): void {
@@ -127,10 +146,17 @@ export class Player {
     this.touch();
   }
 
-  /** Gives the reader time for the sentence that begins at the present fact, if there is one. */
+  /** Ends all frames, because the page now shows another run. */
+  leave(): void {
+    this.playing = false;
+    cancelAnimationFrame(this.frame);
+    this.frame = Infinity;
+  }
+
+  /** Gives the reader time for the latest sentence, if it begins at the present time. */
   linger(): void {
     const at = countUpTo(this.openings, this.place) - 1;
-    if (this.openings[at] === this.place) this.stopAt(at);
+    if (at >= 0 && this.timeOf(this.openings[at]!) === this.time) this.stopAt(at);
   }
 
   /** Call this when the run has grown. */
@@ -177,7 +203,7 @@ export class Player {
 
   private setTime(time: number): void {
     const { facts, end } = this.run;
-    this.time = Math.max(0, Math.min(end, time));
+    this.time = Math.max(0, Math.min(end, Math.round(time)));
     this.place = Math.max(0, countWhile(facts.length, (i) => facts[i]!.time <= this.time) - 1);
     this.byTime = true;
   }

@@ -1,5 +1,6 @@
 // The core in a worker: it reads scenarios, runs them and says why. lab/ui/worker.ts is the
 // other end.
+import type { When } from "./moment";
 import { dataIn } from "./packed";
 import type { Run } from "./run";
 
@@ -59,18 +60,23 @@ export interface Measured {
   curves: MeasuredCurve[];
 }
 
-/** A step to be written into a scenario; lab/ui/steps.ts says what its fields mean. */
-export interface Step {
+/** Where a step must stand to act at a moment; lab/ui/steps.ts says what the fields mean. */
+export interface StepSpot {
   time: number;
-  actions: string[];
-  acted: number[];
+  index: number;
+  since: number;
+  afterEvents?: number;
+}
+
+export interface Verdict {
+  solved: number | null;
+  objection: string;
 }
 
 export interface Written {
   text: string;
   line: number;
   lines: number;
-  gone: number;
 }
 
 interface Reply {
@@ -126,6 +132,15 @@ export class Core {
     return JSON.parse(await this.ask({ what: "why", place, condition })) as Answer;
   }
 
+  async spot({ place, time }: When): Promise<StepSpot> {
+    return JSON.parse(await this.ask({ what: "spot", place, time })) as StepSpot;
+  }
+
+  /** Judges the scenario as a version of this lesson, as `raftlab lab --check` does. */
+  async judge(file: File): Promise<Verdict> {
+    return JSON.parse(await this.ask({ what: "judge", file })) as Verdict;
+  }
+
   /** For each of these futures, whether it violates the property (lab/futures.h). */
   async futures(time: number, property: string, first: number, count: number): Promise<boolean[]> {
     const asked = { what: "futures", time, property, first, count };
@@ -154,7 +169,7 @@ export class Core {
   }
 
   /** The text with a new step; null if its steps are not on separate lines. */
-  async write(text: string, step: Step): Promise<Written | null> {
+  async write(text: string, step: StepSpot & { action: string }): Promise<Written | null> {
     return JSON.parse(await this.ask({ what: "write", text, step })) as Written | null;
   }
 

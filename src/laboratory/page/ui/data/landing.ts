@@ -2,15 +2,12 @@
 import type { Spot } from "./link";
 import type { Run } from "./run";
 
-/** A person's action, as lines of the scenario. */
+/** A person's action, as a line of the scenario. */
 export interface Action {
   /** "B crashes" */
   says: string;
-  lines: string[];
-  /** When it acts, if not now: an action on a message acts when the message is sent. */
-  at?: number;
-  /** The time to show afterwards, if not now. */
-  shows?: number;
+  /** "crash: B" */
+  line: string;
 }
 
 /** The place at which to show a run. Without any of these, the reader stays at the present one. */
@@ -18,7 +15,7 @@ export interface Landing {
   /** For another scenario, which opens there. */
   spot?: Spot;
   time?: number;
-  /** This fact, if it happens at `time`. */
+  /** The page shows the end of the event with this fact, if that fits `time`. */
   place?: number;
   /** The person has just acted. */
   isClick?: boolean;

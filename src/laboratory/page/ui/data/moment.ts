@@ -2,13 +2,17 @@
 import type { Replay } from "./replay";
 import type { Patch, Run, Sentence, ServerState } from "./run";
 
-export interface Moment {
-  run: Run;
-  replay: Replay;
+/** One time may have many facts, and time passes between two facts. So a moment needs both. */
+export interface When {
   /** The latest fact that has happened. */
   place: number;
-  /** Virtual time. While the page plays, it also has values between two facts. */
+  /** Virtual time, in whole microseconds. */
   time: number;
+}
+
+export interface Moment extends When {
+  run: Run;
+  replay: Replay;
   servers: ServerState[];
   /**
    * The facts of the step at `place`, and of other steps in the same sentence. After playing or

@@ -85,6 +85,7 @@ export type Panel = "logs" | "messages" | "diagram" | "servers";
 
 /** The moment from which no click can solve a task (too-late.ts). */
 export interface DeadEnd {
+  place: number;
   time: number;
   reason: string;
 }
@@ -103,6 +104,8 @@ export interface Task {
   solved: number | null;
   /** An action of the scenario that the task does not allow. */
   forbidden: { line: number; action: string } | null;
+  /** Of a lesson of the course: why `raftlab lab --check` refuses this version of it. */
+  objection?: string;
 }
 
 /** A program that `raftlab grade` has run. The page knows only what it has told. */
@@ -140,8 +143,15 @@ export interface Run {
   notes: [place: number, rank: number][];
   /** Server 0 is the network: { down: { from: { to: true } } }. Merge patches (RFC 7396). */
   changes: [place: number, server: number, patch: Patch][];
-  /** `end` is the place where it arrives or is lost. */
-  flights: [sent: number, end: number | null, fate: "arrives" | "lost" | "underWay"][];
+  /** `end` is the place where it arrives or is lost, and `due` the time when it was to arrive. */
+  flights:
+    [sent: number, end: number | null, fate: "arrives" | "lost" | "underWay", due?: number][];
+  /** A step has changed when this message of a link arrives. Before, it was `due` then. */
+  delays: [place: number, from: number, to: number, number: number, due: number][];
+  /** The last place of each event, such as a message with all that its receiver does at once. */
+  events: number[];
+  /** The actions and steps that could not be done. */
+  impossible: [line: number, why: string][];
   /** The line of each step that has acted, with the latest fact at that moment. */
   steps: [place: number, line: number][];
   failures: Failure[];

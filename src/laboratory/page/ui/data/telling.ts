@@ -26,15 +26,19 @@ export function countWhile(length: number, holds: (item: number) => boolean): nu
   return low;
 }
 
+/** The last fact of the event at `place`. Nothing can act in the middle of an event. */
+export const endOfEvent = ({ events }: Run, place: number): number =>
+  events[countUpTo(events, place - 1)] ?? place;
+
 export class Telling {
   /** Places, rising. */
   readonly stops: number[] = [];
   /** The first place of each sentence: one sentence may tell several steps. */
   readonly openings: number[] = [];
-  /** The place at which each sentence has come true, so that the picture shows what it says. */
-  readonly endings: number[] = [];
   /** The openings of the sentences that `isHeadline` accepts. */
   readonly headlines: number[] = [];
+  /** The last place of each sentence's own facts. */
+  private readonly endings: number[] = [];
   private readonly sentences = new Map<number, Sentence>();
   private known = 0;
 
@@ -67,8 +71,26 @@ export class Telling {
     return this.lastOf(steps.filter((step) => timeOf(step) === start).at(-1)!);
   }
 
+  /**
+   * The place at which a sentence has come true, so that the picture shows what it says: after the
+   * messages that its event sends. Sentences count from 0.
+   */
+  picture(sentence: number): number | undefined {
+    const ending = this.endings[sentence];
+    if (ending === undefined) return undefined;
+    const next = this.stops[countUpTo(this.stops, ending)] ?? Infinity;
+    return Math.min(endOfEvent(this.run, ending), next - 1);
+  }
+
+  /** How many sentences have come true up to `place`. */
+  countTrue(place: number): number {
+    return countWhile(this.endings.length, (i) => this.picture(i)! <= place);
+  }
+
   at(place: number): Told {
     const { facts, untold } = this.run;
+    const latest = this.countTrue(place) - 1;
+    if (this.picture(latest) === place) place = this.endings[latest]!;
     while (place > 0 && untold?.has(facts[place]!.step)) --place;
     const { step } = facts[place]!;
     const sentence = this.sentences.get(step) ?? null;

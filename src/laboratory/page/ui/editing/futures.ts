@@ -3,12 +3,11 @@
 import { attribute, el, svg, text } from "../drawing/dom";
 import { termClass } from "../drawing/shapes";
 import { type Item, Popup } from "./popup";
-import type { Version } from "./version";
+import { lineage, type Version } from "./version";
 
 export interface Futures {
   readonly element: HTMLElement;
-  /** `isWrong`: the text has mistakes, and undo discards them. */
-  show(version: Version, all: Version[], isWrong: boolean): void;
+  show(version: Version, all: Version[]): void;
 }
 
 export interface Acts {
@@ -40,10 +39,10 @@ export function futures(acts: Acts): Futures {
     undo, redo, done, others, menu.element);
   return {
     element,
-    show(now, all, isWrong) {
-      element.hidden = all.length < 2 && !isWrong;
+    show(now, all) {
+      element.hidden = all.length < 2;
       // A disabled button would lose the focus.
-      attribute(undo, "aria-disabled", String(!now.before && !isWrong));
+      attribute(undo, "aria-disabled", String(!now.before));
       attribute(redo, "aria-disabled", String(!now.next));
       text(done, now.before ? nameOf(now) : "Original scenario");
       const left = leftBehind(now, all).reverse();
@@ -55,9 +54,6 @@ export function futures(acts: Acts): Futures {
     },
   };
 }
-
-const lineage = (version: Version): Version[] =>
-  version.before ? [...lineage(version.before), version] : [version];
 
 // The latest version of each future that neither undo nor redo reaches.
 function leftBehind(now: Version, all: Version[]): Version[] {

@@ -1,8 +1,9 @@
 // The part of a lab's address after "#": a whole scenario, and a moment of its run.
 //
-//   #lab=1&name=mine&fact=205&server=2&tab=facts&text=H4sIA…
+//   #lab=1&name=mine&fact=205&time=154800&server=2&tab=facts&text=H4sIA…
 //
-// `lab` is the version of this form; the text is gzip in base64url. Places count from 1.
+// `lab` is the version of this form; the text is gzip in base64url. Places count from 1, and
+// the time is in microseconds.
 // Links of releases up to 0.17.0 may have a `seed` beside the text.
 // An unchanged lesson of the page needs only its number or name: #lesson=3&fact=205
 import type { File } from "../data/core";
@@ -28,9 +29,10 @@ export async function packedLink({ path, text }: File): Promise<string> {
   return `#${new URLSearchParams({ lab: String(version), name: path, text: packed })}`;
 }
 
-export function linkTo(packed: string, { place, server, tab }: Spot): string {
+export function linkTo(packed: string, { place, time, server, tab }: Spot): string {
   const fields = new URLSearchParams();
   if (place !== null) fields.set("fact", String(place + 1));
+  if (time !== undefined) fields.set("time", String(time));
   if (server !== null) fields.set("server", String(server + 1));
   if (tab !== null) fields.set("tab", tab);
   return packed + (fields.size > 0 ? `&${fields}` : "");
@@ -56,10 +58,11 @@ function spotIn(fields: URLSearchParams): Spot {
   const number = (name: string): number | null => {
     const value = fields.get(name);
     if (value === null) return null;
-    if (!/^[1-9]\d{0,8}$/.test(value)) throw damaged;
+    if (!/^[1-9]\d{0,14}$/.test(value)) throw damaged;
     return Number(value) - 1;
   };
-  return { run: 0, place: number("fact"), server: number("server"), tab: fields.get("tab") };
+  const time = fields.has("time") ? number("time")! + 1 : undefined;
+  return { run: 0, place: number("fact"), time, server: number("server"), tab: fields.get("tab") };
 }
 
 /** Throws Unreadable, which says what is wrong with the link. */

@@ -2,9 +2,8 @@
 import type { Written } from "../data/core";
 
 /** After a click has written another step. */
-export function minesIn({ mine }: { mine: number[] }, { line, lines, gone }: Written): number[] {
-  const others = mine.filter((each) => each < line || each >= line + gone)
-    .map((each) => (each < line ? each : each + lines - gone));
+export function minesIn({ mine }: { mine: number[] }, { line, lines }: Written): number[] {
+  const others = mine.map((each) => (each < line ? each : each + lines));
   return [...others, ...Array.from({ length: lines }, (_, i) => line + i)].sort((a, b) => a - b);
 }
 

@@ -1,6 +1,6 @@
 // A run that the core plays while the page shows it.
-import type { Core } from "../data/core";
-import type { Run, Task } from "../data/run";
+import type { Core, Titled, Verdict } from "../data/core";
+import type { Run } from "../data/run";
 import { stretchOf } from "../diagram/stretch";
 import { taskOf } from "../lessons/task";
 import { TooLate } from "../lessons/too-late";
@@ -11,14 +11,14 @@ import { Untested } from "./expectations";
  * moving.
  */
 const count = { first: 5_000, later: 2_000 };
-const lists = ["facts", "deeds", "sentences", "marks", "notes", "changes", "flights", "steps",
-  "texts", "answers"] as const;
+const lists = ["facts", "deeds", "sentences", "marks", "notes", "changes", "flights", "delays",
+  "events", "steps", "texts", "answers"] as const;
 
 export interface Playing {
   /** Clicks have changed the run, so its expectations no longer apply. */
   isChanged: boolean;
-  /** The task, if the text has lost it. */
-  task?: Task | undefined;
+  /** The lessons that `raftlab lab --check` knows. */
+  course: Titled[];
 }
 
 /**
@@ -27,10 +27,13 @@ export interface Playing {
  */
 export async function* play(core: Core, how: Playing): AsyncGenerator<Run> {
   const untested = new Untested();
+  let verdict: Verdict | undefined;
   const next = async (facts: number): Promise<Run> => {
     const { over, part } = await core.run(facts);
     part.goesOn = !over;
-    part.task = taskOf(part) ?? how.task;
+    const lesson = how.course.find(({ title }) => title === part.title);
+    if (lesson && part.task) Object.assign(part.task, verdict ??= await core.judge(lesson));
+    part.task = taskOf(part);
     if (part.task || how.isChanged) untested.strip(part);
     return part;
   };

@@ -3,17 +3,17 @@
 // what the editor shows, even with mistakes, and the run follows it.
 import { leadershipsOf } from "../controls/strip";
 import type {
-  Answer, Checked, Core, Edited, File, Measured, Mistake, Written,
+  Answer, Checked, Core, Edited, File, Measured, Mistake, StepSpot, Titled, Written,
 } from "../data/core";
 import type { Action, Landing, Listener } from "../data/landing";
 import type { Spot } from "../data/link";
+import type { When } from "../data/moment";
 import type { Run } from "../data/run";
 import { withSeed } from "../data/seed";
 import { countWhile } from "../data/telling";
 import { Lead } from "./lead";
 import { minesIn } from "./mine";
 import { play } from "./playing";
-import { setAside } from "./set-aside";
 import {
   after, type Change, edited, first, lineage, rewritten, type Version, withoutClicks,
 } from "./version";
@@ -28,6 +28,9 @@ export interface Opening {
   others: Change[][];
   spot?: Spot;
 }
+
+/** An action at a moment of the present run, or the reason why there is none. */
+export type Move = { action: Action; now: When } | string;
 
 export class Session {
   version = first({ path: "", text: "" });
@@ -47,7 +50,8 @@ export class Session {
   private lead = new Lead();
   private last: Promise<unknown> = Promise.resolve();
 
-  constructor(private readonly core: Core, private readonly listener: Listener) {}
+  constructor(private readonly core: Core, private readonly course: Titled[],
+    private readonly listener: Listener) {}
 
   get text(): string {
     return this.version.file.text;
@@ -62,8 +66,7 @@ export class Session {
       this.versions = [...new Set(ends.flatMap(lineage))];
       this.played = null;
       this.turnTo(version);
-      const { time } = version;
-      await this.catchUp(time > 0 && spot.place === null ? { spot, time } : { spot });
+      await this.catchUp({ spot, ...(spot.place === null && momentOf(version)) });
     });
   }
 
@@ -92,14 +95,16 @@ export class Session {
   branch(time: number, future: number): Promise<void> {
     return this.toPresent(async () => {
       if (this.isHalfWritten()) return;
-      const before = this.versionAt(time);
+      const { facts } = this.run!;
+      const place = countWhile(facts.length, (i) => facts[i]!.time <= time);
+      const before = this.versionBefore(place);
       const text = await this.core.future(time, future);
       const lines = text.split("\n");
       const begin = lines.indexOf(`    seed: ${future}`);
       const end = lines.findIndex((line, i) => i > begin && !line.startsWith(" "));
       const mine = Array.from({ length: end - begin + 1 }, (_, i) => begin + i);
       const file = { ...before.file, text };
-      const version = { ...first(file), says: `future ${future}`, time, before, mine };
+      const version = { ...first(file), says: `future ${future}`, time, place, before, mine };
       const [mistake] = await this.play(version, { time });
       if (mistake) this.listener.say(`This future cannot be opened: ${mistake.message}`);
     });
@@ -128,22 +133,35 @@ export class Session {
     return isIt;
   }
 
-  /** Does something at this moment of the run, and shows what comes of it. */
-  act(action: Action, now: number): Promise<void> {
+  /** Makes a move, and shows what comes of it. Calls `decide` after all earlier ones are made. */
+  act(decide: () => Move): Promise<void> {
     return this.toPresent(async () => {
       if (this.isHalfWritten()) return;
-      const before = this.versionAt(now);
-      const { facts, task } = this.run!;
-      const place = countWhile(facts.length, (i) => facts[i]!.time <= now);
-      const where = action.at === undefined ? { time: now, place } : { time: action.shows ?? now };
-      const written = await this.write(before, action, now);
-      if (!written) return this.listener.say("This scenario has no place for another step.");
-      const file = { ...before.file, text: written.text };
-      const version = { ...first(file), says: action.says, time: now, before,
-        mine: minesIn(before, written), task: task && { ...task, solved: null } };
-      const mistake = await this.playFitting(version, written, { ...where, isClick: true });
-      if (mistake) this.listener.say(`That is not possible now: ${mistake.message}`);
+      const move = decide();
+      const refusal = typeof move === "string" ? move : await this.make(move.action, move.now);
+      if (refusal) this.listener.say(refusal);
     });
+  }
+
+  // Returns the reason if the action cannot be done. Then the run stays as it is.
+  private async make({ says, line }: Action, now: When): Promise<string | undefined> {
+    const present = this.version;
+    const place = now.place + 1;
+    const before = this.versionBefore(place);
+    const spot = await this.core.spot(now);
+    const written = await this.write(before, { ...spot, action: line }, now);
+    if (!written) return "This scenario has no place for another step.";
+    const version = { ...first({ ...before.file, text: written.text }), says, time: spot.time,
+      place, before, mine: minesIn(before, written) };
+    const [mistake] = await this.play(version, { time: spot.time, place, isClick: true });
+    if (mistake) return `That is not possible now: ${mistake.message}`;
+    const last = written.line + written.lines - 1;
+    const [, why] = this.run!.impossible.find(([its]) => its === last) ?? [];
+    if (why === undefined || this.version !== version) return undefined;
+    this.versions = this.versions.filter((each) => each !== version);
+    before.next = null;
+    await this.show(present, now);
+    return `That is not possible now: ${why}.`;
   }
 
   /** Takes the editor's text at once. Consecutive edits make one version. */
@@ -157,8 +175,8 @@ export class Session {
   }
 
   /** Plays what the person has typed. */
-  playText(now: number): Promise<void> {
-    return this.inTurn(() => this.catchUp({ time: now }));
+  playText(now: When): Promise<void> {
+    return this.inTurn(() => this.catchUp(now));
   }
 
   /** Shows a version at this time. */
@@ -176,49 +194,35 @@ export class Session {
     });
   }
 
-  undo(now: number): void {
+  undo(now: When): void {
     void this.toPresent(async () => {
-      const { before, time } = this.version;
-      if (before) await this.show(before, { time: time || now });
+      const { before, time, place } = this.version;
+      const earlier = place === undefined ? momentOf(this.version) : { time, place: place - 1 };
+      if (before) await this.show(before, earlier ?? now);
     });
   }
 
-  redo(now: number): void {
+  redo(now: When): void {
     void this.toPresent(async () => {
       const { next } = this.version;
-      if (next) await this.show(next, { time: next.time || now });
+      if (next) await this.show(next, momentOf(next) ?? now);
     });
   }
 
-  // Skips versions with later changes: they belong to another future.
-  private versionAt(now: number): Version {
+  // Skips the versions that differ only from this fact on: they belong to another future.
+  private versionBefore(place: number): Version {
     let { version } = this;
-    while (version.before && version.time > now) version = version.before;
+    while (version.before && (version.place ?? -1) >= place) version = version.before;
     return version;
   }
 
-  // Sets aside later steps that the new one makes impossible. Returns a mistake in the new one.
-  private async playFitting(
-    version: Version, { line, lines }: Written, where: Landing,
-  ): Promise<Mistake | undefined> {
-    let { file } = version;
-    for (let round = 0; ; ++round) {
-      const mistakes = await this.play({ ...version, file }, where);
-      if (mistakes.length === 0 && round > 0) this.listener.say(aside);
-      const own = mistakes.find((each) => each.line >= line && each.line < line + lines);
-      if (mistakes.length === 0 || own || round === 9) return own ?? mistakes[0];
-      file = { ...file, text: setAside(file.text, mistakes) };
-    }
-  }
-
-  private async write(before: Version, action: Action, now: number): Promise<Written | null> {
-    const { facts, steps } = this.run!;
-    const acted = steps.map(([place]) => facts[place]!.time).filter((time) => time <= now);
-    const step = { time: action.at ?? now, actions: action.lines, acted };
+  private async write(
+    before: Version, step: StepSpot & { action: string }, now: When,
+  ): Promise<Written | null> {
     const written = await this.core.write(before.file.text, step);
     if (written) return written;
     // The core prints the scenario that it runs.
-    if (before !== this.version) await this.play(before, { time: now });
+    if (before !== this.version) await this.play(before, now);
     return this.core.write(await this.core.print(), step);
   }
 
@@ -278,7 +282,7 @@ export class Session {
   private async load(version: Version, where: Landing): Promise<Checked> {
     const checked = await this.core.load(version.file);
     if (checked.mistakes.length > 0) return checked;
-    const runs = play(this.core, { isChanged: version.mine.length > 0, task: version.task });
+    const runs = play(this.core, { isChanged: version.mine.length > 0, course: this.course });
     const run: Edited = (await runs.next()).value;
     while (!reaches(run, where)) if ((await runs.next()).done) break;
     run.written = () => this.text;
@@ -341,7 +345,9 @@ export class Session {
   }
 }
 
-const aside = "Later steps that are no longer possible are now comments.";
+/** The moment of a version's change. null: it has none, as an edit. */
+const momentOf = ({ time, place }: Version): Landing | null =>
+  (place === undefined ? time > 0 ? { time } : null : { time, place });
 
 const reaches = ({ facts, task }: Run, { spot, time }: Landing): boolean =>
   facts.length > (spot?.place ?? 0) &&

@@ -1,7 +1,6 @@
 // The versions of a scenario: each change makes a new one from the one before.
 import type { Leadership } from "../controls/strip";
 import type { File } from "../data/core";
-import type { Task } from "../data/run";
 import { moved, withoutSteps } from "./mine";
 
 export interface Version {
@@ -11,11 +10,11 @@ export interface Version {
   readonly says: string;
   /** The time from which its run differs from the previous one; 0: the text was edited. */
   readonly time: number;
+  /** The first fact in which it differs. Absent: that may be any, as after an edit. */
+  readonly place?: number | undefined;
   readonly before: Version | null;
   /** Lines that clicks have written. */
   readonly mine: number[];
-  /** The task when a click made it. A click may turn the task into a remark (set-aside.ts). */
-  readonly task?: Task | undefined;
   /** The latest version made from it. */
   next: Version | null;
   /** A summary of its run; null: it has not been played. */

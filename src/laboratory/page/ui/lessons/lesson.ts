@@ -35,7 +35,7 @@ export interface LessonActs {
  * `coming`: the run solves the task, but the learner has not seen that moment yet. `late`: no click
  * can solve it from this moment on.
  */
-type Outcome = "open" | "coming" | "solved" | "late" | "missed" | "forbidden";
+type Outcome = "open" | "coming" | "solved" | "late" | "missed" | "forbidden" | "refused";
 
 /** The panel and an open hint stay while the learner changes the run. */
 export class LessonPanel implements Part {
@@ -126,20 +126,20 @@ export class LessonPanel implements Part {
     const hasNext = isSolved && number >= 0 && !isLast;
     this.buttons.replaceChildren(
       ...(hasNext ? [button("go", "Next lesson", () => this.acts.choose(number + 1))] : []),
-      ...(outcome === "open" || outcome === "coming" ? []
-        : [button("", "Try again", () => this.acts.beginAgain())]));
+      button("", "Try again", () => this.acts.beginAgain()));
   }
 }
 
-function outcomeAt({ solved, forbidden }: Task, { run, place, time }: Moment): Outcome {
+function outcomeAt({ solved, forbidden, objection }: Task, { run, place, time }: Moment): Outcome {
   if (forbidden) return "forbidden";
-  const isOver = !run.goesOn && place === run.facts.length - 1;
-  if (solved !== null) return time >= solved || isOver ? "solved" : "coming";
-  if (run.deadEnd && time >= run.deadEnd.time) return "late";
-  return isOver ? "missed" : "open";
+  if (objection) return "refused";
+  if (solved !== null) return time >= solved ? "solved" : "coming";
+  if (run.deadEnd && place >= run.deadEnd.place) return "late";
+  return !run.goesOn && time >= run.end ? "missed" : "open";
 }
 
-function wordsFor({ solved, forbidden }: Task, outcome: Outcome, deadEnd?: DeadEnd | null): string {
+function wordsFor(task: Task, outcome: Outcome, deadEnd?: DeadEnd | null): string {
+  const { solved, forbidden, objection } = task;
   switch (outcome) {
     case "open": return "";
     case "coming": return "Watch what follows.";
@@ -148,6 +148,9 @@ function wordsFor({ solved, forbidden }: Task, outcome: Outcome, deadEnd?: DeadE
       return `Too late: at ${clock(deadEnd!.time)}, ${deadEnd!.reason}. ` +
         "No click can solve the task from here. Go back in time, or try again.";
     case "missed": return "The run has ended, and the task is not solved.";
+    case "refused":
+      return `This cannot count for the course: ${objection}. Undo that, or give the scenario ` +
+        "another title to make it a lesson of your own.";
     case "forbidden":
       return `This task does not allow “${forbidden!.action}” (line ${forbidden!.line}).`;
   }

@@ -7,7 +7,6 @@
 //     - C is leader
 //
 // That task is solved when this expectation fails.
-import type { Action } from "../data/landing";
 import type { Run, Task } from "../data/run";
 
 interface Remark {
@@ -41,9 +40,6 @@ export function taskOf({ task, scenario, failures }: Run): Task | undefined {
     shows: ["logs", "diagram"], allowed: null, solved, forbidden: null };
 }
 
-/** Whether a solution of the task may contain this action. */
-export function allows(task: Task | undefined, { lines }: Pick<Action, "lines">): boolean {
-  const kindOf = (line: string): string =>
-    (line.startsWith("cut:") && !line.includes("<->") ? "cut one way" : line.split(":")[0]!);
-  return lines.every((line) => task?.allowed?.includes(kindOf(line)) ?? true);
-}
+/** Whether a solution of the task may contain this kind of action, such as "crash". */
+export const allows = (task: Task | undefined, kind: string): boolean =>
+  task?.allowed?.includes(kind) ?? true;

@@ -38,7 +38,7 @@ export class TooLate {
     this.replay = new Replay(run);
   }
 
-  /** The dead end in the facts so far. A click acts after all facts of its instant. */
+  /** The dead end in the facts so far. It is at the end of an instant. */
   find(): DeadEnd | null {
     const { run, rule, replay } = this;
     for (let place = this.known; rule && !this.found && place < run.facts.length; ++place) {
@@ -50,7 +50,7 @@ export class TooLate {
       const reason = rule(run.facts.slice(this.known, place + 1),
         { names: run.servers, servers: replay.servers, underWay });
       this.known = place + 1;
-      if (reason !== null) this.found = { time, reason };
+      if (reason !== null) this.found = { place, time, reason };
     }
     return this.found;
   }

@@ -3,24 +3,27 @@ import { leaderOf } from "../data/cluster";
 import { cutsBy } from "../data/cuts";
 import type { Action } from "../data/landing";
 import type { Moment } from "../data/moment";
-import { type Flight, flightsOf } from "../drawing/flights";
+import type { Run } from "../data/run";
+import { byArrival, dueOf, type Flight, flightsOf, paceOf } from "../drawing/flights";
 import { roleWord, wordOf } from "../drawing/shapes";
+import { allows } from "../lessons/task";
 
 export interface Choice extends Action {
   /** "Crash" */
   name: string;
   /** The key that chooses it in the menu. */
   key?: string;
+  /** As a task's `allowed` has it, if that is not the key of its line. */
+  kind?: string;
 }
+
+export const isAllowed = ({ task }: Run, { kind, line }: Choice): boolean =>
+  allows(task, kind ?? line.split(":")[0]!);
 
 /** One direction of a link. Servers count from 0. */
 export type Way = [from: number, to: number];
 
-/** Virtual time in whole microseconds. */
-export const nowOf = ({ run, place, time }: Moment): number =>
-  Math.max(run.facts[place]!.time, Math.floor(time));
-
-const span = (time: number): string => `${Math.max(0, time) / 1000} ms`;
+const span = (time: number): string => `${time / 1000} ms`;
 
 /** The next command of a client: SetX=13 after SetX=12. */
 function commandAfter(text: string): string {
@@ -37,7 +40,7 @@ export function request(moment: Moment, text: string, server: number | null): Ch
   const name = moment.run.servers[to]!;
   return {
     name: "Client request", key: "r", says: `a client sends ${command} to ${name}`,
-    lines: [`propose: ${to === leader ? command : `{command: ${command}, to: ${name}}`}`],
+    line: `propose: ${to === leader ? command : `{command: ${command}, to: ${name}}`}`,
   };
 }
 
@@ -46,19 +49,18 @@ export function serverChoices(moment: Moment, server: number, text: string): Cho
   const name = run.servers[server]!;
   const its = servers[server]!;
   const one = (word: string, key: string, verb: string, says: string): Choice =>
-    ({ name: word, key, lines: [`${verb}: ${name}`], says: `${name} ${says}` });
+    ({ name: word, key, line: `${verb}: ${name}`, says: `${name} ${says}` });
   if (its.running === "down") return [one("Restart", "c", "restart", "restarts")];
   const leader = leaderOf(servers);
   const isUp = its.running === "up";
   const canLead = isUp && leader !== null && leader !== server;
-  const apart = separated(moment, server);
   return [
     one("Crash", "c", "crash", "crashes"),
     its.running === "paused" ? one("Resume", "z", "resume", "resumes")
       : one("Pause", "z", "pause", "pauses"),
     isUp && its.role !== "leader" && one("Time out now", "t", "time out", "times out"),
     canLead && one("Transfer leadership to it", "o", "transfer", "is to lead"),
-    apart,
+    ...separating(moment, server),
     isUp && request(moment, text, server),
   ].filter((each): each is Choice => Boolean(each));
 }
@@ -67,14 +69,14 @@ export function serverChoices(moment: Moment, server: number, text: string): Cho
 export const titleOf = ({ run, servers }: Moment, server: number): string =>
   `${run.servers[server]}, ${roleWord(servers[server]!)}, term ${servers[server]!.currentTerm}`;
 
-function separated(moment: Moment, server: number): Choice | null {
+function separating(moment: Moment, server: number): (Choice | null)[] {
   const others = moment.run.servers.map((_, other) => other).filter((other) => other !== server);
   const name = moment.run.servers[server]!;
-  const cut = cutting(moment, others.map((other) => [server, other]), "Cut off");
-  if (cut) return { ...cut, key: "x", says: `${name} is cut off` };
-  const ways = others.flatMap((other): Way[] => [[server, other], [other, server]]);
-  const heal = healing(moment, ways);
-  return heal && { ...heal, name: "Connect again", key: "h", says: `${name} is connected again` };
+  const links = others.map((other): Way => [server, other]);
+  const cut = cutting(moment, links, "Cut off");
+  const heal = healing(moment, links);
+  return [cut && { ...cut, key: "x", says: `${name} is cut off` },
+    heal && { ...heal, name: "Connect again", says: `${name} is connected again` }];
 }
 
 /** Cuts both directions of these links. null if all of them are down. */
@@ -83,14 +85,15 @@ export function cutting(moment: Moment, links: Way[], name = "Cut"): Choice | nu
   const cuts = cutsBy(moment.run)(moment.replay, moment.place);
   const left = links.filter(([a, b]) => !cuts.isDown(a, b) || !cuts.isDown(b, a));
   if (left.length === 0) return null;
-  const groups = cuts.isCut ? null : sidesOf(servers.length, left);
+  const mayPart = !cuts.isCut && allows(moment.run.task, "partition");
+  const groups = mayPart ? sidesOf(servers.length, left) : null;
   if (groups) {
     const sides = groups.map((group) => `[${group.map((each) => servers[each]).join(", ")}]`);
     const says = groups.map((group) => group.map((each) => servers[each]).join(" ")).join(" | ");
-    return { name, says, lines: [`partition: [${sides.join(", ")}]`] };
+    return { name, says, line: `partition: [${sides.join(", ")}]` };
   }
   const arrows = left.map(([a, b]) => `${servers[a]} <-> ${servers[b]}`);
-  return { name, lines: [`cut: ${listed(arrows)}`],
+  return { name, line: `cut: ${listed(arrows)}`,
     says: left.length === 1 ? `${servers[left[0]![0]]} – ${servers[left[0]![1]]} is cut`
       : `${left.length} links are cut` };
 }
@@ -110,25 +113,24 @@ function sidesOf(count: number, links: Way[]): number[][] | null {
 const listed = (items: string[]): string =>
   (items.length === 1 ? items[0]! : `[${items.join(", ")}]`);
 
-/** Heals these directions. null if none of them is down. */
-export function healing(moment: Moment, ways: Way[]): Choice | null {
+/** Each direction of each link. */
+export function waysOf({ run: { servers } }: Moment): Way[] {
+  return servers.flatMap((_, a) => servers.map((_, b): Way => [a, b])).filter(([a, b]) => a !== b);
+}
+
+/** Heals these links. null if all of them work. */
+export function healing(moment: Moment, links: Way[]): Choice | null {
   const { run, place, replay } = moment;
   const { isDown } = cutsBy(run)(replay, place);
-  const arrow = ([a, b]: Way): string => `${run.servers[a]} -> ${run.servers[b]}`;
-  const healed = ways.filter(([a, b]) => isDown(a, b));
+  const damaged = (all: Way[]): string[] => [...new Set(all
+    .filter(([a, b]) => isDown(a, b) || isDown(b, a))
+    .map(([a, b]) => `${run.servers[Math.min(a, b)]} <-> ${run.servers[Math.max(a, b)]}`))];
+  const healed = damaged(links);
   if (healed.length === 0) return null;
-  const servers = run.servers.map((_, server) => server);
-  const left = servers.flatMap((a) => servers.map((b): Way => [a, b]))
-    .filter(([a, b]) => isDown(a, b) && !healed.some(([from, to]) => from === a && to === b));
-  const what = healed.length === 2 ? arrow(healed[0]!).replace("->", "–") : "the network";
-  const says = `${what} works`;
-  if (left.length === 0) return { name: "Heal", says, lines: ["heal: all"] };
-  // `mend` repairs single cuts; a partition ends as a whole.
-  let at = place;
-  while (at > 0 && !["partitioned", "healed"].includes(run.facts[at]!.kind)) --at;
-  const lines = run.facts[at]!.kind === "partitioned"
-    ? ["heal: all", `cut: ${listed(left.map(arrow))}`] : [`mend: ${listed(healed.map(arrow))}`];
-  return { name: "Heal", says, lines };
+  const isAll = healed.length === damaged(waysOf(moment)).length;
+  const says = healed.length === 1 ? `${healed[0]!.replace("<->", "–")} works`
+    : `${isAll ? "all" : healed.length} links work`;
+  return { name: "Heal", key: "h", says, line: `heal: ${isAll ? "all" : listed(healed)}` };
 }
 
 export function linkChoices(moment: Moment, [a, b]: Way): Choice[] {
@@ -137,72 +139,42 @@ export function linkChoices(moment: Moment, [a, b]: Way): Choice[] {
   const one = (from: number, to: number): Choice | null => {
     const way = `${run.servers[from]} -> ${run.servers[to]}`;
     const words = way.replace("->", "→");
-    return isDown(from, to) ? null
-      : { name: `Cut ${words}`, says: `${words} is cut`, lines: [`cut: ${way}`] };
+    return isDown(from, to) ? null : { name: `Cut ${words}`, says: `${words} is cut`,
+      line: `cut: ${way}`, kind: isDown(to, from) ? "cut" : "cut one way" };
   };
   const whole = cutting(moment, [[a, b]], "Cut both directions");
-  const heal = healing(moment, [[a, b], [b, a]]);
-  return [whole && { ...whole, key: "x" }, one(a, b), one(b, a), heal && { ...heal, key: "h" }]
+  return [whole && { ...whole, key: "x" }, one(a, b), one(b, a), healing(moment, [[a, b]])]
     .filter((each): each is Choice => each !== null);
 }
 
 /** The messages that a person can change, by arrival. */
 export const messagesOf = ({ run, place }: Moment): Flight[] =>
-  flightsOf(run).underWay(place).filter((each) => !each.lost && canSettle(each))
-    .sort((a, b) => a.dueAt - b.dueAt || a.sent - b.sent);
+  (allows(run.task, "in flight") ? flightsOf(run).underWay(place).sort(byArrival(place)) : []);
 
-const canSettle = ({ sentAt, copy }: Flight): boolean => sentAt > 0 && !copy;
-
-// A scenario decides the outcome of a message when the message is sent.
-function settling(
-  moment: Moment, flight: Flight, says: string, fate: string,
-): Omit<Choice, "name"> {
-  const { message: { from, to }, sentAt } = flight;
-  const together = flightsOf(moment.run).sentAt(sentAt)
-    .filter(({ message }) => message.from === from && message.to === to);
-  return {
-    at: sentAt - 1, shows: nowOf(moment),
-    says: `${wordOf(flight.message)} ${from} → ${to} ${says}`,
-    lines: [`message: {${from} -> ${to}: ${listed(fatesOf(together, flight, fate))}}`],
-  };
+function changing({ message, number }: Flight, says: string, fate: string): Action {
+  const { from, to } = message;
+  return { says: `${wordOf(message)} ${from} → ${to} ${says}`,
+    line: `in flight: {${from} -> ${to}: message ${number} ${fate}}` };
 }
 
-/** Delays or hastens a message so that it has now covered this share of its way. */
-export function moving(moment: Moment, flight: Flight, share: number): Choice | null {
-  if (!canSettle(flight)) return null;
-  const gone = Math.max(1, nowOf(moment) - flight.sentAt);
-  const whole = Math.max(gone + 1, Math.min(1e7, Math.round(gone / Math.max(share, 1e-6))));
-  const takes = `takes ${span(whole)}`;
-  return { name: "Move", ...settling(moment, flight, takes, takes) };
+/** Puts a message at this share of its way. It goes on from there at its own pace. */
+export function moving(flight: Flight, share: number): Choice {
+  const arrives = `arrives in ${span(Math.max(1, Math.round((1 - share) * paceOf(flight))))}`;
+  return { name: "Move", ...changing(flight, arrives, arrives) };
 }
 
 export function messageChoices(moment: Moment, flight: Flight): Choice[] {
-  const { sentAt, dueAt } = flight;
-  if (!canSettle(flight)) return [];
-  const flights = flightsOf(moment.run);
-  const now = nowOf(moment);
-  const one = (name: string, key: string, says: string, fate: string, shows = now): Choice =>
-    ({ name, key, ...settling(moment, flight, says, fate), shows });
-  const takes = (until: number): string => `takes ${span(until - sentAt)}`;
+  const { run, replay, place, servers } = moment;
+  const one = (name: string, key: string, says: string, fate = says): Choice =>
+    ({ name, key, ...changing(flight, says, fate) });
+  const canArrive = servers[flight.to]!.running === "up" &&
+    !cutsBy(run)(replay, place).isDown(flight.from, flight.to);
+  const left = Math.max(0, dueOf(flight, place) - moment.time);
   return [
-    one("Deliver now", "Enter", "arrives now", takes(now + 1), now + 1),
-    one("Hold for a second", "l", "is held", takes(now + 1e6)),
-    one("Drop", "d", "is lost", "is lost"),
-    one("Duplicate", "u", "arrives twice",
-      `${takes(dueAt)} and its copy ${span(dueAt + flights.usual - sentAt)}`),
+    ...(canArrive ? [one("Deliver now", "Enter", "arrives now")] : []),
+    one("Hold for a second", "l", "is held", `arrives in ${span(Math.max(left, 1e6))}`),
+    one("Drop", "d", "is lost"),
+    one("Duplicate", "u", "gets a copy",
+      `gets a copy that arrives in ${span(left + flightsOf(run).usual)}`),
   ];
-}
-
-// The outcomes of all messages sent over a link in one microsecond. Only that of `chosen` changes.
-function fatesOf(together: Flight[], chosen: Flight, fate: string): string[] {
-  const fates: string[] = [];
-  for (const each of together) {
-    const takes = span(each.dueAt - each.sentAt);
-    const isLost = each.lost && !each.atReceiver;
-    if (!each.copy) fates.push(each === chosen ? fate : isLost ? "is lost" : `takes ${takes}`);
-    else if (together[together.indexOf(each) - 1] !== chosen) {
-      fates.push(`${fates.pop()} and its copy ${takes}`);
-    }
-  }
-  return fates;
 }

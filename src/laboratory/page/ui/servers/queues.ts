@@ -4,8 +4,9 @@ import { duration } from "../data/cluster";
 import type { Moment, Part } from "../data/moment";
 import type { Run, ServerState } from "../data/run";
 import { attribute, el, text } from "../drawing/dom";
-import { type Flight, flightsOf } from "../drawing/flights";
+import { byArrival, dueOf, type Flight, flightsOf } from "../drawing/flights";
 import { messageIcon, serverIcon, shortened, wordOf } from "../drawing/shapes";
+import { allows } from "../lessons/task";
 
 interface Line {
   key: string;
@@ -111,7 +112,7 @@ function linesOf({ run, place }: Moment): Line[] {
   };
   run.servers.forEach((name, server) => {
     add(`server ${server}`, server, null, 36);
-    const its = (waiting.get(name) ?? []).sort((a, b) => a.dueAt - b.dueAt || a.sent - b.sent);
+    const its = (waiting.get(name) ?? []).sort(byArrival(place));
     its.forEach((flight) => add(`flight ${flight.sent}`, server, flight, 28));
     // With many servers, only timers and messages have a line.
     if (its.length === 0 && run.servers.length < 4) add(`none ${server}`, server, "none", 24);
@@ -143,16 +144,17 @@ function lineFor(
   }
   const { from, body } = flight.message;
   const words = `${wordOf(flight.message)} from ${shortened(from, 60)}${body ? ` ${body}` : ""}`;
-  const button = choose && el("button", { type: "button", className: "w", "aria-haspopup": "menu",
+  const button = choose && allows(run.task, "in flight") && el("button", { type: "button",
+    className: "w", "aria-haspopup": "menu",
     on: { click: ({ currentTarget }) =>
       choose(flight, (currentTarget as HTMLElement).getBoundingClientRect()) } }, words);
   return {
     element: el("li", {},
       messageIcon(flight.message),
-      button ?? el("span", { className: "w", ...(body && { title: body }) }, words), right),
-    show(_, { time }) {
-      text(right, time < flight.dueAt || flight.dueAt === flight.endAt
-        ? duration(flight.dueAt - time) : "waits");
+      button || el("span", { className: "w", ...(body && { title: body }) }, words), right),
+    show(_, { time, place }) {
+      const due = dueOf(flight, place);
+      text(right, time < due || due === flight.endAt ? duration(due - time) : "waits");
     },
   };
 }

@@ -1,15 +1,18 @@
 // The messages on the ring. Each stands where it is at this time, on its own side of the link. A
 // lost one stops at a cross and falls.
-import type { Moment } from "../data/moment";
+import type { Moment, When } from "../data/moment";
 import { attribute, svg, text } from "../drawing/dom";
-import type { Flight, Flights } from "../drawing/flights";
+import { breaks, type Flight, type Flights, isCutOff, shareOf } from "../drawing/flights";
 import { cross, messageShape, reachOf, termClass, wordOf } from "../drawing/shapes";
 import { textWidth } from "../drawing/text-width";
 import { lane, type Layout, onWay, shortestGap } from "./ring-layout";
 import { roomOutside, touchesWords } from "./ring-room";
 
-/** The share of its way after which a message is lost. A cut link has its cross there. */
-const breaks = 0.5;
+const still = matchMedia("(prefers-reduced-motion: reduce)");
+
+/** Where the ring draws a message. With reduced motion, it stands in the middle of its way. */
+export const shownShare = (flight: Flight, now: When): number =>
+  (still.matches && now.time < flight.endAt ? breaks : shareOf(flight, now));
 
 const n = (value: number): string => value.toFixed(1);
 
@@ -29,7 +32,6 @@ export class RingFlights {
   private readonly shown = new Map<number, Shown>();
   /** By link. */
   private readonly said = new Map<string, SVGTextElement>();
-  private readonly still = matchMedia("(prefers-reduced-motion: reduce)");
 
   /** Of the shapes: they are smaller between servers that stand close. */
   private readonly size: number;
@@ -63,7 +65,7 @@ export class RingFlights {
       gone.delete(id);
       const hasArrived = !flight.lost && flight.end <= place;
       attribute(shape.element, "opacity", hasArrived ? 0.5 : null);
-      this.put(shape, flight, from, to, time);
+      this.put(shape, flight, moment);
       words.set(from < to ? `${from} ${to}` : `${to} ${from}`, [from, to, flight]);
     }
     for (const id of gone) {
@@ -73,10 +75,12 @@ export class RingFlights {
     this.showWords(words);
   }
 
-  private put(shape: Shown, flight: Flight, from: number, to: number, time: number): void {
-    const { share, fallen } = this.progress(flight, time);
-    const isOnWay = flight.lost && !flight.atReceiver;
-    const at = onWay(this.layout, from, to, share, isOnWay ? lane * (1 - share / breaks) : lane);
+  private put(shape: Shown, flight: Flight, now: When): void {
+    const { from, to } = flight;
+    const share = shownShare(flight, now);
+    const fallen = this.fallOf(flight, now);
+    const side = isCutOff(flight) ? lane * (1 - share / breaks) : lane;
+    const at = onWay(this.layout, from, to, share, side);
     const start = onWay(this.layout, from, to, 0, lane);
     if (!at || !start) return;
     const place = `translate(${n(at.x)} ${n(at.y)})`;
@@ -90,26 +94,19 @@ export class RingFlights {
       attribute(shape.nose, "transform", `${place} rotate(${n(turn)})`);
     } else {
       // Towards the middle, and upwards if a label stands below.
-      const side = at.x < this.layout.width / 2 ? 1 : -1;
-      const down = touchesWords(this.layout, at.x + side * 20, at.y + 40) ? -1 : 1;
-      const [x, y] = [at.x + side * (14 + fallen * 6), at.y + down * (20 + fallen * 20)];
-      const turn = side * (16 + fallen * 20);
+      const right = at.x < this.layout.width / 2 ? 1 : -1;
+      const down = touchesWords(this.layout, at.x + right * 20, at.y + 40) ? -1 : 1;
+      const [x, y] = [at.x + right * (14 + fallen * 6), at.y + down * (20 + fallen * 20)];
+      const turn = right * (16 + fallen * 20);
       attribute(shape.body, "transform", `translate(${n(x)} ${n(y)}) rotate(${n(turn)})`);
       attribute(shape.body, "opacity", n(1 - fallen * 0.6));
       attribute(shape.end, "transform", place);
     }
   }
 
-  // `fallen`: null while it is in flight, then from 0 to 1.
-  private progress(flight: Flight, time: number): { share: number; fallen: number | null } {
-    const { sentAt, endAt, dueAt, lost, atReceiver } = flight;
-    const reach = lost && !atReceiver ? breaks : 1;
-    if (lost && time >= endAt) {
-      return { share: reach, fallen: Math.min(1, (time - endAt) / (this.flights.usual * 1.5)) };
-    }
-    if (this.still.matches && time < endAt) return { share: lost ? breaks : 0.5, fallen: null };
-    const share = Math.min(1, (time - sentAt) / Math.max(1, dueAt - sentAt));
-    return { share: reach * share, fallen: null };
+  // null while it is in flight, then from 0 to 1.
+  private fallOf({ lost, end, endAt }: Flight, { place, time }: When): number | null {
+    return lost && place >= end ? Math.min(1, (time - endAt) / (this.flights.usual * 1.5)) : null;
   }
 
   // Names messages outside the ring, beside the middle of their link. The names do not move.

@@ -3,8 +3,9 @@
 import { foremost } from "../data/cluster";
 import type { Moment } from "../data/moment";
 import { attribute, el, svg } from "../drawing/dom";
-import { type Flight, flightsOf } from "../drawing/flights";
-import type { Way } from "./actions";
+import type { Flight } from "../drawing/flights";
+import { messagesOf, type Way } from "./actions";
+import { shownShare } from "./ring-flights";
 import { type Layout, onWay } from "./ring-layout";
 
 interface Point {
@@ -164,9 +165,8 @@ export class RingTools {
   }
 
   private messageAt({ x, y }: Point): Flight | undefined {
-    const { run, place } = this.moment!;
     if (this.layout!.kind === "grid") return undefined;
-    const found = flightsOf(run).underWay(place).filter((each) => !each.lost).map((flight) => {
+    const found = messagesOf(this.moment!).map((flight) => {
       const spot = this.spotOf(flight);
       return { flight, far: spot ? Math.hypot(spot.x - x, spot.y - y) : Infinity };
     });
@@ -181,10 +181,7 @@ export class RingTools {
   }
 
   private spotOf(flight: Flight): Point | null {
-    const { time } = this.moment!;
-    const gone = Math.min(1, (time - flight.sentAt) / Math.max(1, flight.dueAt - flight.sentAt));
-    const still = matchMedia("(prefers-reduced-motion: reduce)").matches;
-    return this.pointOn(flight, still ? 0.5 : gone);
+    return this.pointOn(flight, shownShare(flight, this.moment!));
   }
 
   private pointOn({ from, to }: Flight, share: number): Point | null {
