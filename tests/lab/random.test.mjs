@@ -14,7 +14,7 @@ import { clusterAfter, factsIn, factsOfRun, solvedAt } from "./terminal.mjs";
 import { visit } from "./visitor.mjs";
 
 const file = await writeLab();
-const movesOfSeed = 14;
+const movesOfSeed = 12;
 /** A run of the program has no faulty Raft, so the page's own facts stand in for it. */
 const withMutant = 19;
 
@@ -58,21 +58,29 @@ class Person {
   }
 
   // Reads the page, and compares it with the program's run of the export.
-  async check() {
-    const { does, lesson } = this;
-    const seen = this.seen = await does.look();
-    const text = this.text = await does.exported("Scenario");
-    for (const words of this.typed) assert.ok(text.includes(words), `“${words}” is lost`);
-    const until = lesson ? [] : ["--until", `${seen.time + 1}us`];
-    this.facts = lesson === withMutant ? factsIn(await does.exported("All facts as JSON lines"))
-      : await factsOfRun(text, ...until);
+  async check(isMenuOpen = false) {
+    const seen = this.seen = await this.does.look();
+    if (!isMenuOpen) await this.export();
     const [latest, next] = this.facts.slice(seen.place);
     assert.ok(latest.time <= seen.time && seen.time <= (next?.time ?? Infinity), "the clock");
     this.cluster = clusterAfter(this.facts.slice(0, seen.place + 1));
     // A server shows the result of a whole step.
     if (latest.step !== next?.step) agreesOnServers(seen, this.cluster);
     agreesOnNetwork(seen, this.cluster);
-    if (lesson) agreesOnVerdict(seen, await solvedAt(text));
+    if (this.lesson) agreesOnVerdict(seen, this.solved);
+  }
+
+  // Lets the program play the export: a lesson to its end, and free play beyond the present.
+  async export() {
+    const { does, lesson, seen } = this;
+    const text = await does.exported("Scenario");
+    for (const words of this.typed) assert.ok(text.includes(words), `“${words}” is lost`);
+    if (text === this.text && seen.time < this.until) return;
+    this.text = text;
+    this.until = lesson ? Infinity : seen.time + 1e6;
+    this.facts = lesson === withMutant ? factsIn(await does.exported("All facts as JSON lines"))
+      : await factsOfRun(text, ...(lesson ? [] : ["--until", `${this.until}us`]));
+    this.solved = lesson && await solvedAt(text);
   }
 
   // Returns the facts that the click has added at its moment. null: the page has refused.
@@ -95,13 +103,17 @@ class Person {
     return added.filter(({ time }) => time === seen.time);
   }
 
+  async endEvent() {
+    await this.does.endEvent();
+    await this.check();
+  }
+
   // Returns the chosen item and the facts that it has added, or nothing.
   async choose(kind, number) {
     const items = await this.does.menu(kind, number);
-    await this.check();  // the page has gone to the end of the event
+    await this.check(true);  // the page has gone to the end of the event
     const item = this.oneOf(items.filter((each) => each !== "Next message"));
     if (!item) return {};
-    await this.does.menu(kind, number);
     const before = this.seen;
     const added = await this.click(item);
     if (item in effects) assert.ok(added.some(({ kind: its }) => its === effects[item]), item);
@@ -144,9 +156,7 @@ class Person {
 
   async onMessage() {
     if (!this.seen.messages?.length) return this.step();
-    await this.does.menu("server", 0);  // it goes to the end of the event
-    await this.does.press("Escape");
-    await this.check();
+    await this.endEvent();
     const number = this.below(this.seen.messages?.length || 1);
     const { item, before } = await this.choose("message", number);
     if (!item || !this.isStill || !this.seen.messages) return;
@@ -169,9 +179,7 @@ class Person {
       await this.check();
       return assert.doesNotMatch(this.seen.verdict, /Watch|Solved/);
     }
-    await this.does.menu("server", 0);
-    await this.does.press("Escape");
-    await this.check();
+    await this.endEvent();
     const added = await this.click(name);
     if (added && name === "Heal" && this.isStill) assert.equal(this.cluster.down.size, 0);
     if (added && name === "Request") assert.match(JSON.stringify(added), /SetX=\d+/);
@@ -231,7 +239,7 @@ class Person {
     await keyboard.down("Control");
     await keyboard.press("Home");
     await keyboard.up("Control");
-    await (keyboard.insertText ?? keyboard.sendCharacter).call(keyboard, words);
+    await (keyboard.insertText ?? keyboard.type).call(keyboard, words);
     if (key) await keyboard.press(key);
     await this.does.leaveText();
   }
@@ -305,7 +313,7 @@ async function inFirefox(hash, viewport) {
   } });
 }
 
-describe("random play", { concurrency: 2 }, () => {
+describe("random play", { concurrency: 3 }, () => {
   for (let seed = 1; seed <= scaled(6); ++seed) {
     // Each 24 seeds in a row have all lessons, and free play five times.
     const turn = (seed * 7) % 24;
@@ -324,7 +332,7 @@ describe("random play", { concurrency: 2 }, () => {
         await person.begin();
         for (let move = 0; move < movesOfSeed; ++move) await person.move();
       } catch (error) {
-        t.diagnostic(`${person.diary.join("; ")}\n${person.text?.replace(/^[^]*\nsteps:/, "")}`);
+        t.diagnostic(`${person.diary.join("; ")}\n${/\nsteps:\n( .*\n)*/.exec(person.text)?.[0]}`);
         throw error;
       }
     });

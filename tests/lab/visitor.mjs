@@ -5,8 +5,9 @@ function install() {
   const all = (selector, within = document) => [...within.querySelectorAll(selector)];
   const drawn = () =>
     new Promise((done) => { requestAnimationFrame(() => requestAnimationFrame(done)); });
-  const nameOf = (each) => each.ariaLabel ?? each.firstChild.textContent.trim();
+  const nameOf = (each) => each.ariaLabel ?? each.firstChild?.textContent.trim();
   const button = (name) => all("button").find((each) => !each.hidden && nameOf(each) === name);
+  const pause = () => document.querySelector("[aria-label=Pause]")?.click();
   const slider = () => document.querySelector("[role=slider]");
   const items = () => all(".popup:not([hidden]) [role=menuitem]");
   const press = (key, shiftKey) => (document.activeElement ?? document.body)
@@ -39,9 +40,11 @@ function install() {
   }
 
   async function look() {
-    button("Pause")?.click();
-    if (button("Details")?.ariaExpanded === "false") button("Details").click();
-    await drawn();
+    pause();
+    if (button("Details")?.ariaExpanded === "false") {
+      button("Details").click();
+      await drawn();
+    }
     await drawn();
     const [, time, fact] = /([\d.]+) ms, fact (\d+)/.exec(slider().ariaValueText);
     return {
@@ -79,6 +82,11 @@ function install() {
     return items().map(nameOf);
   }
 
+  // An action follows the whole event, and any menu goes there.
+  async function endEvent() {
+    if ((await menu("server", 0)).length > 0) press("Escape");
+  }
+
   let [before, said] = [null, null];
   function expectChange() {
     before = slider();
@@ -90,7 +98,7 @@ function install() {
   async function changed() {
     while (slider() === before && said.textContent === "") await drawn();
     await drawn();
-    button("Pause")?.click();
+    pause();
     return said.textContent;
   }
 
@@ -101,7 +109,7 @@ function install() {
   }
 
   globalThis.visitor = {
-    look, exported, menu, click, expectChange, changed,
+    look, exported, menu, endEvent, click, expectChange, changed,
     press: (key, shift = false, count = 1) => { while (count-- > 0) press(key, shift); },
     offers: (name) => button(name) !== undefined && button(name).ariaDisabled !== "true" &&
       button(name).closest("[hidden]") === null,
@@ -116,9 +124,12 @@ function install() {
     async focusText() {
       if (!document.querySelector("[data-text=open]")) press("e");
       await drawn();
-      document.querySelector(".cm-content").focus();
+      document.querySelector(".sheet").shadowRoot.querySelector(".cm-content").focus();
     },
-    leaveText: () => document.activeElement.blur(),
+    leaveText() {
+      document.activeElement.blur();
+      press("e");
+    },
   };
 }
 

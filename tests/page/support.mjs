@@ -33,7 +33,7 @@ export const sampled = (count) => shuffled(
 export const folder = mkdtempSync(join(tmpdir(), "raftlab-page-"));
 let browser = null;
 after(async () => {
-  await browser?.close();
+  await (await browser)?.close();
   rmSync(folder, { recursive: true });
 });
 
@@ -55,13 +55,13 @@ export async function write(...scenarios) {
  * the page may then ask for addresses that begin with `within`.
  */
 export async function open(file, { hash = "", within, ...look } = {}) {
-  browser ??= await load("playwright-core").chromium.launch({
+  browser ??= load("playwright-core").chromium.launch({
     executablePath: process.env.CHROMIUM,
     args: ["--disable-gpu", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
   });
   const isServed = file instanceof URL;
   const { href } = isServed ? file : pathToFileURL(file);
-  const context = await browser.newContext({
+  const context = await (await browser).newContext({
     viewport: { width: 1440, height: 900 }, offline: !isServed, acceptDownloads: true, ...look,
   });
   const page = await context.newPage();

@@ -59,7 +59,7 @@ enter(async (stage) => {
   /** The number of findings that the page knows. */
   let findings = 0;
 
-  function show(run: Run, { spot, time, place, isClick }: Landing): void {
+  function show(run: Run, { spot, time, place = Infinity, endsEvent, isClick }: Landing): void {
     findings = findingsOf(run).length;
     const { place: chosen, around } = library.around(run);
     if (!spot && !stage.shown) return;  // the person has gone to the start
@@ -67,7 +67,9 @@ enter(async (stage) => {
     const before = spot ? null : stage.shown;
     const { playing, speed, isAtEnd } = before?.player ?? {};
     const at = { ...(spot ?? before!.spot()), run: chosen };
-    if (time !== undefined) Object.assign(at, { place: endOfEvent(run, place ?? Infinity), time });
+    if (time !== undefined) {
+      Object.assign(at, { place: endsEvent ? endOfEvent(run, place) : place, time });
+    }
     const focused = document.activeElement;
     stage.show(run.title,
       () => showRun(run, at, { ...around, kind: "Lab", say, ask, tools, speed, branching: {

@@ -15,8 +15,10 @@ export interface Landing {
   /** For another scenario, which opens there. */
   spot?: Spot;
   time?: number;
-  /** The page shows the end of the event with this fact, if that fits `time`. */
+  /** The latest fact, if that fits `time`. */
   place?: number;
+  /** The rest of that fact's event has happened, too. */
+  endsEvent?: boolean;
   /** The person has just acted. */
   isClick?: boolean;
 }

@@ -153,7 +153,7 @@ export class Session {
     if (!written) return "This scenario has no place for another step.";
     const version = { ...first({ ...before.file, text: written.text }), says, time: spot.time,
       place, before, mine: minesIn(before, written) };
-    const [mistake] = await this.play(version, { time: spot.time, place, isClick: true });
+    const [mistake] = await this.play(version, { ...momentOf(version), isClick: true });
     if (mistake) return `That is not possible now: ${mistake.message}`;
     const last = written.line + written.lines - 1;
     const [, why] = this.run!.impossible.find(([its]) => its === last) ?? [];
@@ -347,7 +347,7 @@ export class Session {
 
 /** The moment of a version's change. null: it has none, as an edit. */
 const momentOf = ({ time, place }: Version): Landing | null =>
-  (place === undefined ? time > 0 ? { time } : null : { time, place });
+  (place === undefined ? time > 0 ? { time } : null : { time, place, endsEvent: true });
 
 const reaches = ({ facts, task }: Run, { spot, time }: Landing): boolean =>
   facts.length > (spot?.place ?? 0) &&
