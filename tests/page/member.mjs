@@ -61,6 +61,13 @@ async function showsFailover(page, [leader, own, other], term) {
   await page.locator("#latency-curve .leaderless").last().waitFor();
 }
 
+async function showsUnknownStore(page, { url }) {
+  await showsFigure(page, /^Keysnot known yet/);
+  await showsFigure(page, /^Memory[\d.]+ .iBdata: not known yet$/);
+  await showsFigure(page, /^Release.*version 6 in force/);
+  assert.doesNotMatch(await (await fetch(`${url}metrics`)).text(), /^raftlab_(keys|data_\w+) /m);
+}
+
 test("the page follows a cluster whose leader dies", async (context) => {
   const members = await startCluster(context, 3);
   const wrong = [];
@@ -95,8 +102,14 @@ test("the page follows a cluster whose leader dies", async (context) => {
   assert.deepEqual(links, members.filter((each) => each !== own).map((each) => each.url));
   await isWellShown(page, "silent");
 
-  await Promise.all(members.map(start));
+  await start(own);
+  await says(page, /There is no leader\./);
+  await showsUnknownStore(page, own);
+  await isWellShown(page, "restarted");
+
+  await Promise.all([leader, other].map(start));
   await says(page, /All members answer/);
+  await showsFigure(page, /^Keys43in/);
   assert.deepEqual(wrong, []);
   await logOf(page, other).getByRole("link").click();
   await page.getByText(`as member ${other.id} sees it`).waitFor();

@@ -178,12 +178,18 @@ void writeStoreMetrics(MetricsWriter& out, const MetricsSample& sample) {
   out.begin("raftlab_history_missing_seconds", "gauge",
             "How much shorter that is than --history; 0 if it reaches the cluster's first entry.");
   if (sample.history) out.add("", secondsOf(sample.history->missing));
-  out.gauge("raftlab_keys", sample.keys, "Keys in the store.");
-  out.gauge("raftlab_data_bytes", sample.dataBytes, "Data counted towards --max-memory.");
-  out.gauge("raftlab_data_limit_bytes", sample.maxDataBytes,
+  out.begin("raftlab_keys", "gauge",
+            "Keys in the store. Absent, like the next three, until a starting member has applied "
+            "its log.");
+  if (sample.isRebuilt) out.add("", sample.keys);
+  out.begin("raftlab_data_bytes", "gauge", "Data counted towards --max-memory.");
+  if (sample.isRebuilt) out.add("", sample.dataBytes);
+  out.begin("raftlab_data_limit_bytes", "gauge",
             "The cluster's maxmemory, or else --max-memory; 0 is no limit.");
-  out.gauge("raftlab_data_evictable_bytes", sample.evictableBytes,
+  if (sample.isRebuilt) out.add("", sample.maxDataBytes);
+  out.begin("raftlab_data_evictable_bytes", "gauge",
             "The part of the data that eviction may remove.");
+  if (sample.isRebuilt) out.add("", sample.evictableBytes);
   out.counter("raftlab_expired_keys_total", sample.expiredKeys,
               "Expired keys (`expired_keys` in INFO). Every member counts each key, so do not sum "
               "over members.");
@@ -246,11 +252,17 @@ void Histogram::observe(Duration time) {
 
 void StepMeter::started(Time now, const raft::Server& server) {
   if (next_) next_->started(now, server);
+  lastStoredIndex_ = server.log.lastIndex();
+}
+
+bool StepMeter::isRebuilt(Index lastApplied) const {
+  return lastApplied != Index{0} && lastApplied >= lastStoredIndex_;
 }
 
 void StepMeter::stepped(Time now, const Input& input, const Effects& effects,
                         const raft::Server& after) {
   if (next_) next_->stepped(now, input, effects, after);
+  lastStoredIndex_ = std::min(lastStoredIndex_, after.log.lastIndex());
   if (after.currentTerm != termWithLeader_ && after.leader()) {
     termWithLeader_ = after.currentTerm;
     ++counts_.leaderChanges;

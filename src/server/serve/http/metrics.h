@@ -58,6 +58,7 @@ struct MetricsSample {
   StepCounts steps = {};
   FailedRequests failed = {};
   std::optional<node::HistoryReach> history = {};
+  bool isRebuilt = false;  // if not, the next four describe an old store, and are not shown
   std::uint64_t keys = 0;
   std::uint64_t dataBytes = 0;
   std::uint64_t maxDataBytes = 0;  // 0: no limit
@@ -89,10 +90,14 @@ class StepMeter final : public StepListener {
   void stopped(Time now, const node::event::Stopped& why) override;
 
   const StepCounts& counts() const { return counts_; }
+  // A member starts from its snapshot, and applies the rest of its log only when it learns that the
+  // entries are committed. Returns whether a store that has applied `lastApplied` is past that.
+  bool isRebuilt(Index lastApplied) const;
 
  private:
   const std::shared_ptr<StepListener> next_;
   StepCounts counts_;
+  Index lastStoredIndex_ = 0;                       // the end of what remains of the log at start
   Term termWithLeader_ = 0;                         // the latest term with a known leader
   std::deque<std::pair<Index, Time>> uncommitted_;  // at a leader: entries, with their start
 };

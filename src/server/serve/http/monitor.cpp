@@ -33,9 +33,10 @@ HttpReply replyWhileLoading(const std::string& path) {
 
 Json figuresAsJson(const MetricsSample& sample) {
   const std::optional<std::uint64_t> resident = residentBytes();
-  return {{"keys", sample.keys},
-          {"dataBytes", sample.dataBytes},
-          {"maxDataBytes", sample.maxDataBytes},
+  const Json store = {{"keys", sample.keys},
+                      {"dataBytes", sample.dataBytes},
+                      {"maxDataBytes", sample.maxDataBytes}};
+  return {{"store", sample.isRebuilt ? store : Json()},
           {"residentBytes", resident ? Json(*resident) : Json()},
           {"clients", sample.clients},
           {"blockedClients", sample.blockedClients},

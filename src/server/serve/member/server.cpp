@@ -189,6 +189,7 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
   void publishSample() {
     MetricsSample sample = service_.sample();
     sample.steps = meter_->counts();
+    sample.isRebuilt = meter_->isRebuilt(attached_->status().lastApplied);
     monitor_->publish(sample);
   }
 

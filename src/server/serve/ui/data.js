@@ -12,8 +12,9 @@
  *   `raftlab admin --json status` prints it.
  * @typedef {{time: string, kind: string, event: string, message: string, headline?: string,
  *   reason?: string}} Line
- * @typedef {{keys: number, dataBytes: number, maxDataBytes: number, residentBytes: ?number,
- *   clients: number, blockedClients: number, release: string}} Figures
+ * @typedef {{keys: number, dataBytes: number, maxDataBytes: number}} Store
+ * @typedef {{store: ?Store, residentBytes: ?number, clients: number, blockedClients: number,
+ *   release: string}} Figures `store` is null until a starting member has applied its log.
  * @typedef {{age: number, length: number, commands: number, latency: ?number, sync: ?number}} Point
  *   An interval of `length` milliseconds that ended `age` milliseconds ago. `latency` and `sync`
  *   are its means in microseconds, or null if it had no request or no sync.

@@ -1,7 +1,7 @@
 // The row of figures: failures that the cluster survives, keys, memory, clients and version.
 import { byId, el, small, update } from "./dom.js";
 import { countOf, plural, sizeOf } from "./words.js";
-/** @import {Data, Member} from "./data.js" */
+/** @import {Data, Member, Store} from "./data.js" */
 
 /**
  * `spare` is how many of the voters that answer may fail. It is negative without a majority.
@@ -30,15 +30,19 @@ function survival(members) {
   return figure(name, "no more failures", detail, answering < voters);
 }
 
+/** @param {Store} store */
+const dataSize = ({ dataBytes, maxDataBytes }) =>
+  sizeOf(dataBytes) + (maxDataBytes === 0 ? "" : ` of ${sizeOf(maxDataBytes)}`);
+
 /** @param {Data} data */
 export function showFigures({ status, figures }) {
-  const { keys, dataBytes, maxDataBytes, residentBytes, clients, blockedClients } = figures;
-  const limit = maxDataBytes === 0 ? "" : ` of ${sizeOf(maxDataBytes)}`;
+  const { store, residentBytes, clients, blockedClients } = figures;
   update(byId("figures"), [
     survival(status.members),
-    figure("Keys", countOf(keys), "in all databases"),
+    store ? figure("Keys", countOf(store.keys), "in all databases")
+      : figure("Keys", "not known yet", "until this member has applied its log"),
     figure("Memory", residentBytes === null ? "unknown" : sizeOf(residentBytes),
-      `data: ${sizeOf(dataBytes)}${limit}`),
+      `data: ${store ? dataSize(store) : "not known yet"}`),
     figure("Clients", countOf(clients), `at this member, ${countOf(blockedClients)} blocked`),
     figure("Release", figures.release, `version ${status.version} in force`)]);
 }
