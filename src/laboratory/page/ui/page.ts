@@ -128,8 +128,10 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
   let moment: Moment | null = null;
 
   function show(now: Moment): void {
-    const acted = player.playing || reasons.isOpen || tools?.editor.isOpen ||
-      now.selected !== null || (moment !== null && moment.place !== now.place);
+    // In a lab, a click on a server opens a menu, and the server must stay beside it.
+    const acted = player.playing || reasons.isOpen ||
+      (tools ? tools.editor.isOpen : now.selected !== null) ||
+      (moment !== null && moment.place !== now.place);
     if (isFirst && acted) leaveFirst();
     moment = now;
     banner.show(now);
