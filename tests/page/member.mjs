@@ -64,6 +64,7 @@ async function showsFailover(page, [leader, own, other], term) {
 async function showsUnknownStore(page, { url }) {
   await showsFigure(page, /^Keysnot known yet/);
   await showsFigure(page, /^Memory[\d.]+ .iBdata: not known yet$/);
+  await page.getByText(/^last \d+ · which of them are committed is not known yet$/).waitFor();
   await showsFigure(page, /^Release.*version 6 in force/);
   assert.doesNotMatch(await (await fetch(`${url}metrics`)).text(), /^raftlab_(keys|data_\w+) /m);
 }

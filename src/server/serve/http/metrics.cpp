@@ -199,6 +199,9 @@ void writeStoreMetrics(MetricsWriter& out, const MetricsSample& sample) {
   out.gauge("raftlab_last_backup_timestamp_seconds", sample.lastBackupSeconds,
             "The Unix time of the last backup that this member has sent to its end; 0 if it has "
             "sent none since its start.");
+}
+
+void writeClientMetrics(MetricsWriter& out, const MetricsSample& sample) {
   out.gauge("raftlab_clients", sample.clients, "Client connections.");
   out.gauge("raftlab_blocked_clients", sample.blockedClients, "Clients in a blocking command.");
   out.counter("raftlab_refused_clients_total", sample.refusedClients,
@@ -295,6 +298,7 @@ std::string metricsText(const Status& status, const MetricsSample& sample) {
   writeMemberMetrics(out, status);
   writeDiskMetrics(out, status, sample.steps);
   writeStoreMetrics(out, sample);
+  writeClientMetrics(out, sample);
   writeProcessMetrics(out);
   return out.text();
 }

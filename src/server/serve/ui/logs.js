@@ -3,7 +3,7 @@ import { byId, el, small, update } from "./dom.js";
 import { columnsFor, labelledColumns } from "./log-columns.js";
 import { memberName, roleLabel } from "./members.js";
 import { countOf, termClass } from "./words.js";
-/** @import {Member, Status} from "./data.js" */
+/** @import {Data, Member} from "./data.js" */
 /** @import {Column} from "./log-columns.js" */
 
 const digitPixels = 8;
@@ -53,17 +53,23 @@ function indexesOf({ answers, lastIndex, commitIndex, applied, lag }) {
   return `${told} · applied ${countOf(Math.min(applied, commitIndex))}${behind}`;
 }
 
-/** @type {(member: Member, columns: Column[], status: Status) => Element} */
-function logOf(member, columns, { id, members }) {
+/** @param {Member} member */
+const indexesAtStart = ({ lastIndex }) =>
+  `last ${countOf(lastIndex ?? 0)} · which of them are committed is not known yet`;
+
+/** @type {(member: Member, columns: Column[], data: Data) => Element} */
+function logOf(member, columns, { status: { id, members, leader }, figures }) {
+  const isStarting = member.id === id && !figures.store && leader === null;
   const cells = member.lastIndex === null ? [] : columns.map((each) => cell(member, each, members));
   return el("li", { "data-member": member.id },
     el("p", {}, el("strong", {}, memberName(member, id)), roleLabel(member),
-      small(indexesOf(member))),
+      small(isStarting ? indexesAtStart(member) : indexesOf(member))),
     el("div", { class: "cells", "aria-hidden": "true" }, ...cells));
 }
 
-/** @param {Status} status */
-export function showLogs(status) {
+/** @param {Data} data */
+export function showLogs(data) {
+  const { status } = data;
   const ends = status.members.flatMap((each) => each.lastIndex ?? []);
   const highestTerm = Math.max(0, ...status.members.flatMap((each) => each.newestTerms ?? []));
   const cellPixels = Math.max(minCellPixels, digitPixels * (String(highestTerm).length + 1));
@@ -75,5 +81,5 @@ export function showLogs(status) {
   byId("replication").style.setProperty("--columns", String(room));
   update(scale, columns.map((column, place) => el("div", {},
     ...(labelled.has(place) ? [el("span", {}, countOf(Number(column)))] : []))));
-  update(byId("logs"), status.members.map((each) => logOf(each, columns, status)));
+  update(byId("logs"), status.members.map((each) => logOf(each, columns, data)));
 }

@@ -16,9 +16,9 @@ const pollMilliseconds = 500;
 let lastAnswer = null;
 
 /** These depend on the width of the window. @param {Data} data */
-function showDrawings({ status, history }) {
-  showLogs(status);
-  showCurves(history);
+function showDrawings(data) {
+  showLogs(data);
+  showCurves(data.history);
 }
 
 /** @param {Data} data */
