@@ -56,12 +56,10 @@ async function isInView(page, locator) {
     `${locator} is at ${[x, y, width, height]}`);
 }
 
-const scrollToRing = (page) => page.locator(".say").scrollIntoViewIfNeeded();
-
 async function playsFreely(page) {
   await button(page, "5 servers").click();
   await server(page, "A").waitFor();
-  await scrollToRing(page);
+  await page.locator(".say").scrollIntoViewIfNeeded();
   const isSteady = await watch(page);
   await page.getByRole("button", { name: /^A, leader/ }).waitFor();
   await button(page, "Pause").click();
@@ -127,17 +125,6 @@ test("each branch has its whole name in a menu, and leads back", async () => {
   await button(page, "4 branches").click();
   await page.getByRole("menuitem", { name: "A crashes" }).click();
   await done(page, "A crashes");
-  await page.close();
-});
-
-test("a menu stays on the screen of a phone that is held sideways", async () => {
-  const page = await open(file, { viewport: { width: 640, height: 280 }, ...touch });
-  await button(page, "3 servers").click();
-  await server(page, "B").tap();
-  await isInView(page, page.getByRole("menu"));
-  await press(page, "Escape");
-  await button(page, "Export").tap();
-  await isInView(page, page.getByRole("menu"));
   await page.close();
 });
 

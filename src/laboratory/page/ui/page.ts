@@ -246,6 +246,7 @@ export function showRun(run: Run, spot: Spot, around: Surroundings): Shown {
   }
 
   goTo(spot);
+  lay();
   setTimeout(() => stretchOf(run), 300);  // in advance for the dock: a long run takes a while
   return {
     elements: [top, time.element, main, lamps.element, keys.element],

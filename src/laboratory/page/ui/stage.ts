@@ -26,6 +26,10 @@ export class Stage {
     this.shown?.leave();
     // The menu is new, too: the focus returns to it.
     const hadFocus = document.activeElement?.matches("header select");
+    // The new parts are empty until they draw, and a shorter page would scroll.
+    const { style, offsetHeight } = document.body;
+    style.minHeight = `${offsetHeight}px`;
+    requestAnimationFrame(() => requestAnimationFrame(() => style.removeProperty("min-height")));
     this.shown = make();
     document.title = `${title} · Raftlab`;
     arrange(document.body, [...this.shown.elements, this.message]);
