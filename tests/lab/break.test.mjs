@@ -158,13 +158,14 @@ test("a message is moved along its way", async () => {
     await drawn(page);
   } while (share < 0.8 && await cursor() !== "pointer");
   await page.mouse.down();
-  await page.mouse.move(...at(share - 0.1));
-  await page.mouse.move(...at(share - 0.15));
+  await page.mouse.move(...at(share + 0.1));
+  await page.mouse.move(...at(share + 0.2));
   await page.mouse.up();
   await done(page, "vote B → A arrives in");
   const after = (await factsOf(page)).find((line) =>
     /"messageDelivered"/.test(line) && /"from":"B"/.test(line));
-  assert.ok(timeOf(after) > timeOf(before), "nearer to its sender, it arrives later");
+  assert.ok(timeOf(after) < timeOf(before), "nearer to its receiver, it arrives earlier");
+  assert.ok(timeOf(after) > 12_500, "it goes on at its own pace");
   await page.close();
 });
 
@@ -172,7 +173,7 @@ test("later steps that an action makes impossible stay, and are skipped", async 
   const { page, text, after } =
     await acting((page) => choose(page, "A", "Crash"), "A crashes", "crash: A");
   assert.match(text, /^ {4}propose: {command: SetX=11, to: A}$/m);
-  assert.ok(after.some((line) => /Skipped 'propose: .*A is down/.test(line)));
+  assert.ok(after.some((line) => /Skipped 'propose: /.test(line)));
   assert.ok(after.some((line) => line.includes('"partitioned"')));
   await page.close();
 });

@@ -5,7 +5,9 @@ import { test } from "node:test";
 import { drawn, open, position } from "../page/support.mjs";
 import { choose, done, server, textOf } from "./acting.mjs";
 import { handIn, lessonOf, make, nowOf } from "./learner.mjs";
-import { choose as chooseRun, says, writeLab } from "./page.mjs";
+import { choose as chooseRun, hand, says, writeLab } from "./page.mjs";
+import { visit } from "./visitor.mjs";
+import { append } from "./writing.mjs";
 
 const file = await writeLab();
 const caption = (page) => page.locator(".say .words > p").innerText();
@@ -83,27 +85,22 @@ test("a lesson is neither missed nor solved before the clock gets there", async 
 });
 
 test("Drop changes the message that was held, and not its repeat", async () => {
-  const page = await freePlayAt(/asks B, C, D and E for their votes/,
-    { viewport: { width: 1440, height: 1600 } });
-  await page.getByRole("button", { name: "Details" }).click();
-  const requests = page.locator(".queues li").filter({ hasText: /from A/ });
-  const act = async (row, name, words) => {
-    await row.getByRole("button").click();
-    await page.getByRole("menuitem", { name }).click();
-    await done(page, words);
+  const page = await freePlayAt(/asks B, C, D and E for their votes/);
+  const does = await visit(page);
+  const messages = async () => (await does.look()).messages;
+  const act = async (number, item) => {
+    await does.menu("message", number);
+    assert.equal(await does.click(item), "");
   };
-  await drawn(page);
-  assert.equal(await requests.count(), 4, "the caption's messages are there");
-  for (const [i, to] of [..."BCDE"].entries()) await act(requests.nth(i), "Hold", `A → ${to} is held`);
-  await stepUntil(page, "Shift+ArrowRight", async () => await requests.count() > 4);
-  await page.keyboard.press("n");
-  await page.keyboard.press("Escape");
-  await drawn(page);
-  const due = () => requests.locator(".d").allInnerTexts();
-  const [repeat, held, ...others] = await due();
-  assert.ok(parseFloat(repeat) <= 20 && parseFloat(held) > 900, `${repeat}, ${held}`);
-  await act(requests.nth(1), "Drop", "A → B is lost");
-  assert.deepEqual(await due(), [repeat, ...others]);
+  assert.equal((await messages()).length, 4, "the caption's messages are there");
+  for (const number of [0, 1, 2, 3]) await act(number, "Hold for a second");
+  await stepUntil(page, "Shift+ArrowRight", async () => (await messages()).length > 4);
+  await does.endEvent();
+  const [repeat, held, ...others] = await messages();
+  assert.match(repeat, /^A>B [12]\d\.\d ms$/);
+  assert.equal(held, "A>B 950.0 ms");
+  await act(1, "Drop");
+  assert.deepEqual(await messages(), [repeat, ...others]);
   await page.close();
 });
 
@@ -135,7 +132,7 @@ test("a lesson with an easier goal does not count for the course", async () => {
     .fill(text.replace(/^ {2}goal: .*/m, "  goal: there is a leader"));
   await done(page, "text edited");
   await page.getByRole("slider").press("End");
-  await lessonOf(page).getByText(/not solved|Too late/).waitFor();
+  await lessonOf(page).getByText(/the goal is not the lesson's/).waitFor();
   assert.match(await handIn(page), /^no /m);
   await page.close();
 });
@@ -156,6 +153,43 @@ test("on a phone, Cut waits for a line, whichever server was tapped", async () =
   await button(page, "Cut").tap();
   await says(page, "Draw a line");
   assert.equal(await page.locator("line.link.down").count(), 0);
+  await page.close();
+});
+
+test("after typing, a click in the past still begins a branch", async () => {
+  const page = await freePlayAt(/becomes leader/);
+  await make(page, ["A: Crash"]);
+  await append(page, "# mine\n");
+  await done(page, "text edited");
+  await page.getByRole("slider").press("Home");
+  await choose(page, "B", "Crash");
+  await done(page, "B crashes");
+  const text = await textOf(page);
+  assert.match(text, /crash: B\n# mine\n$/);
+  assert.doesNotMatch(text, /crash: A/);
+  await page.getByRole("button", { name: "1 branch" }).waitFor();
+  await page.close();
+});
+
+test("Try again leaves a teacher's lesson as it was typed", async () => {
+  const lesson = `title: Mine
+first election timeout: {A: 10 ms}
+steps:
+  - at: 30 ms
+    propose: SetX=1
+  - after: 500 ms
+    crash: A
+task: {text: Elect C., goal: C is leader, opens: 400 ms}
+until: 1 s
+`;
+  const page = await open(file);
+  await hand(page, "mine.yaml", lesson);
+  await lessonOf(page).waitFor();
+  await make(page, ["B: Crash"]);
+  assert.match(await append(page, "# mine\n"), /meanwhile: on[^]*after: 500 ms[^]*until: 1400 ms/);
+  await lessonOf(page).getByRole("button", { name: "Try again" }).click();
+  await done(page, "Try again");
+  assert.equal(await textOf(page), `${lesson}# mine\n`);
   await page.close();
 });
 

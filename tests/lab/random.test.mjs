@@ -35,7 +35,8 @@ class Person {
   }
 
   below(limit) {
-    return createHash("sha256").update(`${this.seed} ${this.count++}`).digest().readUInt32LE() % limit;
+    const hash = createHash("sha256").update(`${this.seed} ${this.count++}`);
+    return hash.digest().readUInt32LE() % limit;
   }
 
   oneOf(values) {
@@ -52,7 +53,8 @@ class Person {
 
   async move() {
     const name = this.oneOf(["onServer", "onServer", "onServer", "onLink", "onMessage", "onMessage",
-      "onButton", "step", "step", "stepBack", "stepBack", "jump", "undo", "type", "reload", "share"]);
+      "onButton", "step", "step", "stepBack", "stepBack", "jump", "undo", "type", "reload",
+      "share"]);
     this.diary.push(name);
     await this[name]();
   }
@@ -139,9 +141,11 @@ class Person {
     const before = this.cluster.down;
     const { item } = await this.choose("link", number);
     if (!item) return;
-    const ways = item.includes("→") ? [item.slice(4).replace(" → ", ">")] : waysOf(...pairs[number]);
+    const ways = item.includes("→") ? [item.slice(4).replace(" → ", ">")]
+      : waysOf(...pairs[number]);
     this.hasLinks(ways, item !== "Heal");
-    if (this.isStill) assert.ok(before.symmetricDifference(this.cluster.down).isSubsetOf(new Set(ways)));
+    const changed = before.symmetricDifference(this.cluster.down);
+    if (this.isStill) assert.ok(changed.isSubsetOf(new Set(ways)), "no other link changes");
   }
 
   hasLinks(ways, areDown) {
@@ -322,7 +326,8 @@ describe("random play", { concurrency: 3 }, () => {
     const isFirefox = seed % 11 === 0;
     const name = `seed ${seed}, ${lesson ? `lesson ${lesson}` : "free play"}, ${viewport.width} ` +
       `pixels${isFirefox ? ", Firefox" : ""}`;
-    const newPage = (hash) => (isFirefox ? inFirefox(hash, viewport) : open(file, { hash, viewport }));
+    const newPage = (hash) =>
+      (isFirefox ? inFirefox(hash, viewport) : open(file, { hash, viewport }));
     test(name, async (t) => {
       const page = await newPage(lesson ? `#lesson=${lesson}` : "");
       t.after(() => page.close());

@@ -77,6 +77,7 @@ test("a click keeps unplayed text, and so does a browser without storage", async
   await neverRest(page);
   await append(page, "# one\n");
   await make(page, ["C: Crash"]);
+  await done(page, "C crashes");
   const text = await append(page, "# two\n");
   assert.match(text, /crash: C[^]*# one/);
   await reload(page);

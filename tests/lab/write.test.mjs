@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { worker } from "./support.mjs";
 
 const ask = worker();
-const usual = { action: "crash: B", index: 0, since: 0 };
+const usual = { action: "crash: B", index: 0 };
 const write = async (text, step) =>
   JSON.parse(await ask({ what: "write", text, step: { ...usual, ...step } }));
 const added = (time) => `  - at: ${time} ms\n    crash: B\n`;
@@ -23,9 +23,8 @@ for (const [name, text, step, expected] of [
   ["steps without any", `steps:\n${begin}`, { time: 1000 }, `steps:\n${added(1)}${begin}${skips}`],
   ["before the first", `${begin}steps:\n${first}${second}`, { time: 2000 },
     `${begin}steps:\n${added(2)}${first}${second}${skips}`],
-  ["between two: the second waits for what is left", `steps:\n${first}${second}`,
-    { time: 7000, index: 1, since: 5000 },
-    `steps:\n${first}${added(7)}${second.replace("3 ms", "1 ms")}${skips}`],
+  ["steps between brackets, with their remarks", "steps: [{at: 5 ms}, # a\n  crash: A]  # b\n",
+    { time: 1000 }, `steps:\n${added(1)}  # a\n  - {at: 5 ms}\n  - crash: A  # b\n${skips}`],
   ["after the last, with its remarks", `steps:\n${first}${second}${begin}`,
     { time: 9000, index: 2 }, `steps:\n${first}${second}${added(9)}${begin}${skips}`],
   ["before a step of the same time", `${skips}steps:\n${first}`, { time: 5000 },
@@ -56,12 +55,14 @@ test("a step within an instant says how many of its events come first", async ()
   assert.equal(lines, 3);
 });
 
-test("steps in one line have no place for another", async () => {
-  assert.equal(await write("steps: [{at: 5 ms, note: a}]\n", { time: 1000 }), null);
+test("a step that counts from the one before goes on doing so", async () => {
+  const { text } = await write(`${skips}steps:\n${first}${second}`, { time: 7000, index: 1 });
+  assert.equal(text,
+    `${skips}steps:\n${first}  - at: 7 ms\n    meanwhile: on\n    crash: B\n${second}`);
 });
 
 test("a text that a new line would change or break has no place for a step", async () => {
-  for (const text of ["steps: [crash: A]\n", "  servers: 3\n",
+  for (const text of ["{steps: [crash: A]}\n", "  servers: 3\n",
     "servers: 3\n...\n", "until: |\n  1 ms\nservers: 3\n"]) {
     assert.equal(await write(text, { time: 1000 }), null, text);
   }

@@ -1,6 +1,7 @@
 #include "lab/lab.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -118,10 +119,7 @@ std::string Lab::spot(std::uint32_t place, Time time) const {
   auto at = std::ranges::upper_bound(moments, place, {}, &Playing::Moment::facts);
   if (at == moments.end()) --at;
   while (at + 1 != moments.end() && at[1].facts == at->facts && at[1].time <= time) ++at;
-  Json out = {{"index", at->spot.step},
-              {"since", at->spot.since.count()},
-              {"time", std::max(time, at->time).count()},
-              {"facts", at->facts}};
+  Json out = {{"index", at->spot.step}, {"time", std::max(time, at->time).count()}};
   if (at->spot.afterEvents && at->time >= time) out["afterEvents"] = *at->spot.afterEvents;
   return textOf(out);
 }
@@ -131,6 +129,11 @@ std::string Lab::judge(Arguments lesson) const {
   const File file = fileOf(lesson);
   const scenario::Read original = read(file);
   RAFT_ASSERT(original.scenario, "a lesson of the course has no mistakes");
+  const auto& [task, own] = std::tie(original.scenario->task, playing_->scenario.task);
+  // The page shows the task of the text, and the verdict is about that of the lesson.
+  if (!own || own->goal != task->goal || own->after != task->after) {
+    return textOf({{"solved", nullptr}, {"objection", "the goal is not the lesson's"}});
+  }
   const auto attempt = scenario::Attempt::of(*original.scenario, file.text, playing_->scenario);
   if (!attempt) return textOf({{"solved", nullptr}, {"objection", attempt.error()}});
   scenario::Run run = attempt->run();

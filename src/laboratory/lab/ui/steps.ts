@@ -1,6 +1,5 @@
 // Writes a new step into the text of a scenario, at its moment. Everything else stays unchanged,
-// except that a step `after` the new one counts from there, that the run ends later, and that it
-// skips what the new step makes impossible.
+// except that the run ends later, and that it skips what the new step makes impossible.
 import { isMap, isScalar, isSeq, type Node, type Pair, type Scalar } from "yaml";
 import { documentsOf, isEmpty, normalized } from "./documents";
 import { isBlock, textOf } from "./scalars";
@@ -12,8 +11,6 @@ export interface Step {
   time: number;
   /** Its place among the steps. */
   index: number;
-  /** When the step before it was done. */
-  since: number;
   /** Absent: it follows all events of its time. */
   afterEvents?: number;
 }
@@ -47,8 +44,8 @@ function timeIn(node: Node | null): number | null {
 const written = (time: number): string => `${time / 1000} ms`;
 
 /** null if the map does not have the key. */
-function valueOf(map: Node | null, key: string): Pair | null {
-  if (!isMap(map)) return null;
+function valueOf(map: Node | null | undefined, key: string): Pair | null {
+  if (!map || !isMap(map)) return null;
   return map.items.find((pair) => isScalar(pair.key) && pair.key.value === key) ?? null;
 }
 
@@ -86,7 +83,7 @@ function skipping(text: string): string | null {
   return wordsOf(result, text.length, result.length) === wordsOf(text) ? result : null;
 }
 
-/** null if the steps are not on separate lines, or if a new line would change another value. */
+/** null if the keys are not on separate lines, or if a new line would change another value. */
 export function write(given: string, step: Step): Written | null {
   const whole = normalized(given);
   const text = skipping(whole.endsWith("\n") || whole === "" ? whole : `${sealed(whole)}\n`);
@@ -101,8 +98,22 @@ export function write(given: string, step: Step): Written | null {
   const { value } = steps;
   if (!value) return null;
   if (isEmpty(value)) return begun(text, step, later, steps.key);
-  if (!isSeq(value) || value.flow) return null;
+  if (!isSeq(value)) return null;
+  if (value.flow) {
+    const lines = inLines(text, steps.key, value.items, value.range[1]);
+    return wordsOf(lines) === wordsOf(text) ? write(lines, step) : null;
+  }
   return among(text, value.items, steps.key, step, later);
+}
+
+// Gives each step between brackets a line of its own, below the remarks that stood between them.
+function inLines(text: string, key: Node, items: Node[], end: number): string {
+  const starts = [...items.map(({ range }) => range[0]), end];
+  const gaps = [key, ...items].map(({ range }, i) => text.slice(range[1], starts[i]));
+  const remarks = gaps.flatMap((gap) => gap.match(/#.*/g) ?? []);
+  const lines = [...remarks, ...items.map(({ range }) => `- ${text.slice(range[0], range[1])}`)];
+  return `${text.slice(0, key.range[1])}:${lines.map((line) => `\n  ${line}`).join("")}` +
+    text.slice(end);
 }
 
 // Writes the first step.
@@ -114,7 +125,7 @@ function begun(text: string, step: Step, later: Edit[], key: Node | null): Writt
 function among(
   text: string, items: Node[], key: Node, step: Step, later: Edit[],
 ): Written | null {
-  const { index, since } = step;
+  const { index } = step;
   const first = items[0]!;
   const start = text.lastIndexOf("\n", first.range[0] - 1) + 1;
   const dash = /^(\s*)-(\s+)/.exec(text.slice(start, first.range[0] + 1));
@@ -122,20 +133,17 @@ function among(
   const [, indent, gap] = dash;
   const before = items[index - 1];
   const at = before ? endOf(text, before, indent!) : lineEnd(text, key.range[0]);
-  const next = items[index];
-  const wait = next && !repeats(next) ? valueOf(next, "after")?.value ?? null : null;
-  const left = timeIn(wait);
-  if (wait && left !== null) {
-    later.push({ from: wait.range[0], to: wait.range[1],
-      text: written(Math.max(0, since + left - step.time)) });
-  }
-  return edited(text, at, "", stepText(step, indent!, gap!), later);
+  const isAwaited = ["when", "after", "meanwhile"].some((key) => valueOf(items[index], key));
+  return edited(text, at, "", stepText(step, indent!, gap!, isAwaited), later);
 }
 
-function stepText({ time, afterEvents, action }: Step, indent: string, gap: string): string {
-  const more = afterEvents === undefined ? [action] : [`after events: ${afterEvents}`, action];
-  return [`${indent}-${gap}at: ${written(time)}`, ...more.map((each) => `${indent} ${gap}${each}`)]
-    .map((line) => `${line}\n`).join("");
+// `isAwaited`: the next step counts from the one before the new one, and must go on doing so.
+function stepText(step: Step, indent: string, gap: string, isAwaited = false): string {
+  const { time, afterEvents, action } = step;
+  const lines = [`at: ${written(time)}`,
+    ...(afterEvents === undefined ? [] : [`after events: ${afterEvents}`]),
+    ...(isAwaited ? ["meanwhile: on"] : []), action];
+  return lines.map((line, i) => `${indent}${i === 0 ? "-" : " "}${gap}${line}\n`).join("");
 }
 
 function edited(
@@ -150,10 +158,6 @@ function edited(
   const line = (text.slice(0, at) + head).split("\n").length;
   return { text: result, line, lines: added.split("\n").length - 1 };
 }
-
-/** Whether the step repeats. Then later steps do not wait for it. */
-const repeats = (item: Node): boolean =>
-  ["every", "each time"].some((key) => valueOf(item, key) !== null);
 
 /** The beginning of the next line, or the end of the text. */
 function lineEnd(text: string, from: number): number {

@@ -4,7 +4,6 @@ import type { Landing } from "./data/landing";
 import { damaged } from "./data/open";
 import { dataIn, Unreadable } from "./data/packed";
 import type { Run } from "./data/run";
-import { endOfEvent } from "./data/telling";
 import { Session } from "./editing/session";
 import { Tools } from "./editing/tools";
 import { freeSpeed, isFreePlay } from "./lessons/free-play";
@@ -59,7 +58,7 @@ enter(async (stage) => {
   /** The number of findings that the page knows. */
   let findings = 0;
 
-  function show(run: Run, { spot, time, place = Infinity, endsEvent, isClick }: Landing): void {
+  function show(run: Run, { spot, time, place = Infinity, isChange, isClick }: Landing): void {
     findings = findingsOf(run).length;
     const { place: chosen, around } = library.around(run);
     if (!spot && !stage.shown) return;  // the person has gone to the start
@@ -67,9 +66,7 @@ enter(async (stage) => {
     const before = spot ? null : stage.shown;
     const { playing, speed, isAtEnd } = before?.player ?? {};
     const at = { ...(spot ?? before!.spot()), run: chosen };
-    if (time !== undefined) {
-      Object.assign(at, { place: endsEvent ? endOfEvent(run, place) : place, time });
-    }
+    if (time !== undefined) Object.assign(at, { place, time });
     const focused = document.activeElement;
     stage.show(run.title,
       () => showRun(run, at, { ...around, kind: "Lab", say, ask, tools, speed, branching: {
@@ -82,6 +79,7 @@ enter(async (stage) => {
     if (spot) scrollTo(0, 0);  // a phone has a lesson's task at the top
     if (spot && session.checked.mistakes.length > 0) tools.editor.open(true);
     const { player } = stage.shown!;
+    if (isChange) player.showEffect();
     if (time === undefined && isAtEnd) player.goToEnd();
     player.isSteady = isFreePlay(run.path);
     const isStart = player.isSteady && spot?.place === null;

@@ -89,7 +89,7 @@ export class Library {
     this.host.showOnly([
       plainHeader({ ...menu, chosen: -1, kind: "Lab" }, { ...menu, more: this.buttons }),
       welcome(this.course.lessons, {
-        play: (servers) => void this.visits.resume(freePlay(servers)),
+        play: (servers) => void this.visits.open(freePlay(servers)),
         choose: (lesson) => this.chooseLesson(lesson),
         showAll: () => this.showLessons(),
       })]);

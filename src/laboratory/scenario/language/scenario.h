@@ -180,6 +180,7 @@ struct Step {
   Duration spread = Duration(0);  // of a range for `time` or `after`: the seed draws the rest
   // It acts after so many events of its instant, counted from the previous step. Absent: after all.
   std::optional<std::uint64_t> afterEvents = {};
+  bool meanwhile = false;  // the next step goes on waiting as if this one were not there
   std::optional<DurationRange> every = {};
   std::vector<Condition> eachTime = {};  // when these begin to hold, and `after` has passed
   std::vector<Condition> when = {};

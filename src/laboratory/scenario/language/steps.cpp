@@ -46,6 +46,7 @@ const std::vector<Field<Step>>& timingFields() {
       {"when", &Step::when, conditions(Moment::One)},
       drawn("after", &Step::after),
       {"after events", &Step::afterEvents, number("a number of events")},
+      {"meanwhile", &Step::meanwhile, onOrOff()},
       {"within", &Step::within, positive(duration())}};
   return all;
 }
@@ -74,6 +75,9 @@ void checkStepKeys(Reading& in, const Value& value, const Step& step) {
     in.wrong(events->at,
              "'after events' names a place within the time of `at` or `after`: expected "
              "one of these in a step that does not repeat");
+  }
+  if (step.meanwhile && !value.find("at")) {
+    in.wrong(value.find("meanwhile")->at, "'meanwhile' needs a time of its own: expected `at`");
   }
   if (until && !watches) {
     in.wrong(until->at, "'until' ends what 'always' and 'never' watch, and this step has neither{}",
@@ -207,8 +211,8 @@ void checkWatches(Reading& in, const Value& value, const Step& step,
 }  // namespace
 
 std::vector<std::string> stepKeys() {
-  std::vector<std::string> out = {"at",     "when", "after", "every", "each time",
-                                  "within", "as",   "until", "for",   "after events"};
+  std::vector<std::string> out = {"at", "when",  "after", "every",        "each time", "within",
+                                  "as", "until", "for",   "after events", "meanwhile"};
   for (const auto& each : actionFields()) out.emplace_back(each.key);
   return out;
 }
@@ -236,6 +240,7 @@ void checkTimes(Reading& in) {
   for (const Step& step : steps) {
     const Value& value = *in.steps[&step - steps.data()];
     const Value* at = value.find("at");
+    const std::optional<DurationRange> previous = begins;
     if (at) begins = DurationRange{};
     const std::optional<Duration> wait = step.time ? step.time->sinceOrigin() : step.after;
     if (!step.repeats()) {  // the next step does not wait for one that repeats
@@ -255,6 +260,7 @@ void checkTimes(Reading& in) {
       first = {first->least + step.every->least, first->most + step.every->most};
     }
     checkWatches(in, value, step, first, end);
+    if (step.meanwhile) begins = previous;
   }
 }
 

@@ -36,7 +36,7 @@ TEST(AfterEvents, AStepAtTheSpotOfAnyMomentMeetsThatMoment) {
       "until: 200 ms\nsteps:\n- {at: 14 ms, propose: SetX=1}\n- {every: 50 ms, propose: SetX=2}");
   scenario::Run run(scenario);
   for (run.advance(); !run.done(); run.advance()) {
-    const auto [index, since, afterEvents] = run.spot();
+    const auto [index, afterEvents] = run.spot();
     Scenario clicked = scenario;
     clicked.steps.insert(clicked.steps.begin() + static_cast<std::ptrdiff_t>(index),
                          {.time = run.world().now(), .afterEvents = afterEvents});
@@ -103,9 +103,24 @@ TEST(Skipping, TheRunGoesOnAfterAStepThatWaitsInVain) {
   expectHolds(text);
 }
 
+// A is leader from 14 ms on.
+TEST(Meanwhile, TheNextStepGoesOnWaiting) {
+  const std::string click = steps + "- {at: 100 ms, meanwhile: on, propose: SetX=1}\n";
+  const std::string crashAt114 = "- {at: 114 ms, expect: C is down}\nuntil: 120 ms";
+  expectHolds(click + "- {after: 114 ms, crash: C}\n" + crashAt114);
+  expectHolds(click + "- {when: A is leader, for: 100 ms, crash: C}\n" + crashAt114);
+  expectHolds(click + "- {when: there is a new leader, within: 101 ms, crash: C}\n" + crashAt114);
+}
+
+TEST(Meanwhile, TheRunEndsASecondAfterIt) {
+  EXPECT_EQ(play(steps + "- {at: 3 s, meanwhile: on, crash: C}").end,
+            Time(std::chrono::seconds(4)));
+}
+
 TEST(Clicks, ArePrintedAsTheyAreRead) {
   const Scenario scenario =
-      read(skipping + holding + "- {at: 12 ms, after events: 0, heal: [A -> B, B <-> C]}");
+      read(skipping + holding +
+           "- {at: 12 ms, after events: 0, meanwhile: on, heal: [A -> B, B <-> C]}");
   EXPECT_EQ(read(textOf(scenario)), scenario);
 }
 

@@ -2,6 +2,7 @@
 #include "scenario/run/run.h"
 
 #include <algorithm>
+#include <span>
 
 #include "scenario/language/event_kinds.h"
 #include "scenario/language/task.h"
@@ -153,7 +154,7 @@ Time Run::ownEnd() const { return std::max(endWithoutAnswers(), answersEnd()); }
 
 Time Run::endWithoutAnswers() const {
   if (scenario_->until) return *scenario_->until;
-  return std::max(std::max(stepDone_, lastWatchEnds_) + untilAfterLastStep, measuresEnd());
+  return std::max(std::max(lastStep_, lastWatchEnds_) + untilAfterLastStep, measuresEnd());
 }
 
 Time Run::timeOf(const Step& step) const {
@@ -183,6 +184,7 @@ void Run::advance(trace::Narrator* narrator) {
   if (step.repeats()) return beginRepeating(step);
   const Time last = fixedEnd();
   if (!step.when.empty()) return waitFor(step);
+  if (step.meanwhile) lookAhead();
   const Time due = timeOf(step);
   if (due < world_.now()) {
     return breakOff(step.at, "this step is at " + rangeText(step.timeRange()),
@@ -197,9 +199,10 @@ void Run::advance(trace::Narrator* narrator) {
 
 void Run::advanceByStep(trace::Narrator* narrator) {
   const Step* step = next_ == scenario_->steps.size() ? nullptr : &scenario_->steps[next_];
-  const bool looks = !watches_.empty() || !repetitions_.empty() || !measured_.empty() ||
-                     followsTask() || options_.rules ||
-                     (step && (step->repeats() || !step->when.empty() || step->afterEvents));
+  const bool looks =
+      !watches_.empty() || !repetitions_.empty() || !measured_.empty() || followsTask() ||
+      options_.rules ||
+      (step && (step->repeats() || !step->when.empty() || step->afterEvents || step->meanwhile));
   if (setUp_ && !broken_ && !looks) {
     narrator_ = narrator;
     const Time end = std::min(step ? timeOf(*step) : ownEnd(), fixedEnd());
@@ -273,7 +276,7 @@ void Run::countEvent() {
 Spot Run::spot() const {
   const Time now = world_.now();
   const bool hasMore = world_.nextEvent() == now || (!due_.empty() && due_.begin()->first == now);
-  return {next_, stepDone_, hasMore ? std::optional(eventsNow()) : std::nullopt};
+  return {next_, hasMore ? std::optional(eventsNow()) : std::nullopt};
 }
 
 // Performs all other events of this instant.
@@ -282,11 +285,24 @@ void Run::settle() {
   }
 }
 
-void Run::waitFor(const Step& step) {
+// Whether the step's `when` holds. Notes since when.
+bool Run::isReady(const Step& step) {
   const bool all = std::ranges::all_of(
       step.when, [&](const Condition& each) { return holds(each, scene(baseline_)); });
   if (!all) heldSince_.reset();
   if (all && !heldSince_) heldSince_ = world_.now();
+  return all;
+}
+
+// The step that waits behind those of `meanwhile` must not miss how long its conditions hold.
+void Run::lookAhead() {
+  const auto later = std::span(scenario_->steps).subspan(next_);
+  const auto waiting = std::ranges::find(later, false, &Step::meanwhile);
+  if (waiting != later.end() && waiting->held != Duration(0)) (void)isReady(*waiting);
+}
+
+void Run::waitFor(const Step& step) {
+  const bool all = isReady(step);
   const Time limit = stepDone_ + step.within + step.held;
   const Time last = std::min(limit, fixedEnd());
   const Time enough = all ? *heldSince_ + step.held : Time::max();
@@ -333,12 +349,14 @@ void Run::perform(const Step& step) {
 }
 
 void Run::endStep() {
-  stepDone_ = world_.now();
+  const Step& step = scenario_->steps[next_++];
+  lastStep_ = world_.now();
   counted_ = 0;
+  if (step.spread != Duration(0)) (void)times_.next();
+  if (step.meanwhile) return;
+  stepDone_ = world_.now();
   heldSince_.reset();
   baseline_ = baselineOf(world_, happenings_);
-  if (scenario_->steps[next_].spread != Duration(0)) (void)times_.next();
-  ++next_;
 }
 
 void Run::conclude() {

@@ -76,7 +76,6 @@ struct Result {
 // Where a new step must stand in the scenario to act at the present moment of a run.
 struct Spot {
   std::size_t step = 0;                           // its place among the steps
-  Time since = {};                                // when the step before it was done
   std::optional<std::uint64_t> afterEvents = {};  // if more events of this instant are to come
 };
 
@@ -208,6 +207,8 @@ class Run : private trace::Observers<Run> {
   void countEvent();
   std::uint64_t eventsNow() const { return countedAt_ == world_.now() ? counted_ : 0; }
   void settle();
+  bool isReady(const Step&);
+  void lookAhead();
   void waitFor(const Step&);
   void skipStep(Position at, const std::string& why);
   void endStep();
@@ -283,7 +284,8 @@ class Run : private trace::Observers<Run> {
   bool done_ = false;
   bool broken_ = false;        // a step was impossible, so the run ends
   std::size_t next_ = 0;       // the next step
-  Time stepDone_ = Time(0);    // the time of the previous step
+  Time stepDone_ = Time(0);    // the time of the previous step that was not `meanwhile`
+  Time lastStep_ = Time(0);    // of any step
   std::uint64_t counted_ = 0;  // the events at `countedAt_` since the previous step
   Time countedAt_ = Time(0);
   std::optional<Time> heldSince_ = {};  // the conditions of the next step

@@ -101,6 +101,14 @@ export class Player {
     this.touch();
   }
 
+  /** Goes from the first fact of an action to the first sentence about what it has done. */
+  showEffect(): void {
+    const { run, telling } = this;
+    const end = endOfEvent(run, this.place);
+    while (this.place < end && run.facts[this.place]!.kind === "said") ++this.place;
+    this.goTo(Math.min(end, telling.picture(telling.countTrue(this.place - 1)) ?? end));
+  }
+
   /** Goes `count` facts forward; negative: back. */
   step(count: number): void {
     if (this.place === this.last && count > 0) this.goToEnd();

@@ -64,7 +64,6 @@ export interface Measured {
 export interface StepSpot {
   time: number;
   index: number;
-  since: number;
   afterEvents?: number;
 }
 
@@ -168,7 +167,7 @@ export class Core {
     return this.ask({ what: "print" });
   }
 
-  /** The text with a new step; null if its steps are not on separate lines. */
+  /** The text with a new step; null if its keys are not on separate lines. */
   async write(text: string, step: StepSpot & { action: string }): Promise<Written | null> {
     return JSON.parse(await this.ask({ what: "write", text, step })) as Written | null;
   }

@@ -17,8 +17,8 @@ export interface Landing {
   time?: number;
   /** The latest fact, if that fits `time`. */
   place?: number;
-  /** The rest of that fact's event has happened, too. */
-  endsEvent?: boolean;
+  /** A change begins with that fact, and the page shows its effect. */
+  isChange?: boolean;
   /** The person has just acted. */
   isClick?: boolean;
 }

@@ -16,6 +16,7 @@ import { minesIn } from "./mine";
 import { play } from "./playing";
 import {
   after, type Change, edited, first, lineage, rewritten, type Version, withoutClicks,
+  withoutClicksBelow,
 } from "./version";
 
 /** The first screen. */
@@ -157,6 +158,7 @@ export class Session {
     if (mistake) return `That is not possible now: ${mistake.message}`;
     const last = written.line + written.lines - 1;
     const [, why] = this.run!.impossible.find(([its]) => its === last) ?? [];
+    if (written.isAnew) this.listener.say(anew);
     if (why === undefined || this.version !== version) return undefined;
     this.versions = this.versions.filter((each) => each !== version);
     before.next = null;
@@ -176,7 +178,7 @@ export class Session {
 
   /** Plays what the person has typed. */
   playText(now: When): Promise<void> {
-    return this.inTurn(() => this.catchUp(now));
+    return this.inTurn(() => this.catchUp(this.stayingAt(now)));
   }
 
   /** Shows a version at this time. */
@@ -198,32 +200,39 @@ export class Session {
     void this.toPresent(async () => {
       const { before, time, place } = this.version;
       const earlier = place === undefined ? momentOf(this.version) : { time, place: place - 1 };
-      if (before) await this.show(before, earlier ?? now);
+      if (before) await this.show(before, earlier ?? this.stayingAt(now));
     });
   }
 
   redo(now: When): void {
     void this.toPresent(async () => {
       const { next } = this.version;
-      if (next) await this.show(next, momentOf(next) ?? now);
+      if (next) await this.show(next, momentOf(next) ?? this.stayingAt(now));
     });
+  }
+
+  // Another text may have more facts at this time. Whoever has seen all of them sees all again.
+  private stayingAt(now: When): Landing {
+    return this.run?.facts[now.place + 1]?.time === now.time ? now : { time: now.time };
   }
 
   // Skips the versions that differ only from this fact on: they belong to another future.
   private versionBefore(place: number): Version {
     let { version } = this;
     while (version.before && (version.place ?? -1) >= place) version = version.before;
-    return version;
+    // Typed text stays, but not the later clicks in it.
+    return withoutClicksBelow(version, this.run!.steps.findLast(([at]) => at < place)?.[1] ?? 0);
   }
 
   private async write(
     before: Version, step: StepSpot & { action: string }, now: When,
-  ): Promise<Written | null> {
+  ): Promise<Written & { isAnew?: true } | null> {
     const written = await this.core.write(before.file.text, step);
     if (written) return written;
     // The core prints the scenario that it runs.
     if (before !== this.version) await this.play(before, now);
-    return this.core.write(await this.core.print(), step);
+    const printed = await this.core.write(await this.core.print(), step);
+    return printed && { ...printed, isAnew: true };
   }
 
   // Makes a version the present one, unless it has mistakes. Returns these.
@@ -253,7 +262,7 @@ export class Session {
   private begin(version: Version): void {
     for (const each of lineage(version)) if (each.before) each.before.next = each;
     this.version = version;
-    if (!this.versions.includes(version)) this.versions.push(version);
+    this.versions = [...new Set([...this.versions, ...lineage(version)])];
   }
 
   // Plays the present text, unless the core has read it.
@@ -345,9 +354,11 @@ export class Session {
   }
 }
 
+const anew = "Your text had no place for a step, so it is written anew. Undo brings it back.";
+
 /** The moment of a version's change. null: it has none, as an edit. */
 const momentOf = ({ time, place }: Version): Landing | null =>
-  (place === undefined ? time > 0 ? { time } : null : { time, place, endsEvent: true });
+  (place === undefined ? time > 0 ? { time } : null : { time, place, isChange: true });
 
 const reaches = ({ facts, task }: Run, { spot, time }: Landing): boolean =>
   facts.length > (spot?.place ?? 0) &&

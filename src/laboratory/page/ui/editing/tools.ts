@@ -1,12 +1,12 @@
 // The tools of a lab, which change its run. A replay has none.
 import type { Key } from "../controls/keys";
 import type { Player } from "../controls/player";
+import { allows } from "../data/allowed";
 import { leaderOf } from "../data/cluster";
 import type { Moment, When } from "../data/moment";
 import { attribute, el } from "../drawing/dom";
 import type { Flight } from "../drawing/flights";
 import { wordOf } from "../drawing/shapes";
-import { allows } from "../lessons/task";
 import {
   type Choice, cutting, healing, isAllowed, linkChoices, messageChoices, messagesOf, moving,
   request, serverChoices, titleOf, type Way, waysOf,
@@ -22,7 +22,7 @@ const notAllowed = "The task of this lesson does not allow that.";
 /** The kinds of action that a key can do. */
 const kindsOf: Record<string, string[]> = {
   c: ["crash", "restart"], z: ["pause", "resume"], t: ["time out"], o: ["transfer"],
-  m: ["partition", "cut"], x: ["partition", "cut"], h: ["heal"], r: ["propose"], n: ["in flight"],
+  m: ["partition", "cut"], x: ["partition", "cut"], h: ["mend"], r: ["propose"], n: ["in flight"],
 };
 
 export class Tools {

@@ -43,9 +43,33 @@ export const after = (opened: Version, changes: Change[]): Version =>
 export const lineage = (version: Version): Version[] =>
   (version.before ? [...lineage(version.before), version] : [version]);
 
+/** The lines beside its step that a click may add or change (lab/ui/steps.ts). */
+const settings = [/^until:.*\n/m, /^skip impossible actions:.*\n/m];
+
+// Reverts what a click has done to these lines, unless the person has changed them since.
+function withSettingsBefore(text: string, { file, before }: Version): string {
+  return settings.reduce((its, line) => {
+    const [now, clicked, earlier = ""] =
+      [its, file.text, before!.file.text].map((each) => line.exec(each)?.[0]);
+    return now === clicked ? its.replace(line, () => earlier) : its;
+  }, text);
+}
+
 /** The text with all that the person has typed, and nothing that they have clicked. */
 export function withoutClicks(version: Version): string {
-  const { file, mine } =
-    lineage(version).findLast((each) => each.mine.length === 0 || each.says === edited)!;
-  return withoutSteps(file.text, mine);
+  const all = lineage(version);
+  const clean = all.findLastIndex((each) => each.mine.length === 0);
+  const typed = Math.max(clean, all.findLastIndex((each) => each.says === edited));
+  const { file, mine } = all[typed]!;
+  return all.slice(clean + 1, typed).filter((each) => each.says !== edited)
+    .reduceRight(withSettingsBefore, withoutSteps(file.text, mine));
+}
+
+/** The version without the steps that clicks have written below this line. */
+export function withoutClicksBelow(version: Version, line: number): Version {
+  const text = withoutSteps(version.file.text, version.mine.filter((each) => each > line));
+  if (text === version.file.text) return version;
+  const its = rewritten(version, text, edited);
+  const before = lineage(version).findLast(({ mine }) => mine.length <= its.mine.length)!;
+  return { ...its, before };
 }

@@ -26,7 +26,8 @@ export const textOf = ({ opened, changes }: Work): string => (changes.at(-1)?.fi
 
 export function workOf(version: Version): Work {
   const [opened, ...later] = lineage(version);
-  const kept = later.filter(({ place }, i) => place === undefined || i >= later.length - mostClicks);
+  const kept = later
+    .filter(({ place }, i) => place === undefined || i >= later.length - mostClicks);
   // A change that stands for several differs from the one before it anywhere.
   const changes = kept.map(({ file, says, time, place, mine, before }, i) =>
     ({ file, says, time, place: before === (kept[i - 1] ?? opened) ? place : undefined, mine }));

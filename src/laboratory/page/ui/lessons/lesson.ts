@@ -149,8 +149,8 @@ function wordsFor(task: Task, outcome: Outcome, deadEnd?: DeadEnd | null): strin
         "No click can solve the task from here. Go back in time, or try again.";
     case "missed": return "The run has ended, and the task is not solved.";
     case "refused":
-      return `This cannot count for the course: ${objection}. Undo that, or give the scenario ` +
-        "another title to make it a lesson of your own.";
+      return `This is no longer the lesson of the course: ${objection}. Undo that, or give ` +
+        "the scenario another title to make it a lesson of your own.";
     case "forbidden":
       return `This task does not allow “${forbidden!.action}” (line ${forbidden!.line}).`;
   }

@@ -39,7 +39,3 @@ export function taskOf({ task, scenario, failures }: Run): Task | undefined {
   return { text: remark.text, hint: remark.hint, closing: "", opens: null,
     shows: ["logs", "diagram"], allowed: null, solved, forbidden: null };
 }
-
-/** Whether a solution of the task may contain this kind of action, such as "crash". */
-export const allows = (task: Task | undefined, kind: string): boolean =>
-  task?.allowed?.includes(kind) ?? true;

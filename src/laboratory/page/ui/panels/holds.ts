@@ -26,9 +26,7 @@ export function holds(run: Run, findings: Finding[], control: Control): Part {
   /** The first violation of each property, up to the present. */
   let violations: Finding[] = [];
   const list = el("ul", { tabIndex: 0, "aria-label": "Properties and their meanings" });
-  // The page's keys rest while the list is open.
-  const dialog = el("dialog", { className: "help", "aria-label": "List of properties",
-    on: { keydown: (event) => event.stopPropagation() } });
+  const dialog = el("dialog", { className: "help", "aria-label": "List of properties" });
   dialog.append(
     el("div", { className: "ph" }, el("h2", {}, "Properties"), el("span", { className: "sp" }),
       el("button", { className: "btn quiet ic", "aria-label": "Close (Esc)",

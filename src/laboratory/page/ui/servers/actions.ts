@@ -1,4 +1,5 @@
 // The actions on a server, a link or a message, as lines of a scenario (docs/scenarios.md).
+import { allows } from "../data/allowed";
 import { leaderOf } from "../data/cluster";
 import { cutsBy } from "../data/cuts";
 import type { Action } from "../data/landing";
@@ -6,7 +7,6 @@ import type { Moment } from "../data/moment";
 import type { Run } from "../data/run";
 import { byArrival, dueOf, type Flight, flightsOf, paceOf } from "../drawing/flights";
 import { roleWord, wordOf } from "../drawing/shapes";
-import { allows } from "../lessons/task";
 
 export interface Choice extends Action {
   /** "Crash" */
@@ -130,7 +130,9 @@ export function healing(moment: Moment, links: Way[]): Choice | null {
   const isAll = healed.length === damaged(waysOf(moment)).length;
   const says = healed.length === 1 ? `${healed[0]!.replace("<->", "–")} works`
     : `${isAll ? "all" : healed.length} links work`;
-  return { name: "Heal", key: "h", says, line: `heal: ${isAll ? "all" : listed(healed)}` };
+  const line = allows(run.task, "heal") ? `heal: ${isAll ? "all" : listed(healed)}`
+    : `mend: ${listed(healed)}`;
+  return { name: "Heal", key: "h", says, line };
 }
 
 export function linkChoices(moment: Moment, [a, b]: Way): Choice[] {

@@ -1,12 +1,12 @@
 // The messages on their way to each server, by arrival, and its timer. Of a long list, only the
 // lines in sight exist.
+import { allows } from "../data/allowed";
 import { duration } from "../data/cluster";
 import type { Moment, Part } from "../data/moment";
 import type { Run, ServerState } from "../data/run";
 import { attribute, el, text } from "../drawing/dom";
 import { byArrival, dueOf, type Flight, flightsOf } from "../drawing/flights";
 import { messageIcon, serverIcon, shortened, wordOf } from "../drawing/shapes";
-import { allows } from "../lessons/task";
 
 interface Line {
   key: string;
