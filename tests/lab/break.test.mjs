@@ -17,7 +17,7 @@ async function acting(act, words, expected) {
   const after = await factsOf(page);
   assert.deepEqual(after.slice(0, before.length), before);
   const text = await textOf(page);
-  assert.ok(text.includes(`  - at: 16 ms\n    ${expected}\n`), text);
+  assert.ok(text.includes(`  - at: 16 ms\n    meanwhile: on\n    ${expected}\n`), text);
   assert.match(text, /# A cannot know/, "remarks stay");
   return { page, after, text };
 }
