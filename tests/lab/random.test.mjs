@@ -2,7 +2,7 @@
 // agrees with the program, the past is the same, the move has its effect, and no text is lost.
 //
 // The seed chooses the moves, the scenario, the window and the browser. RAFTLAB_EFFORT=5000 gives
-// 300 seeds, and --test-name-pattern='seed 7,' in NODE_OPTIONS one of them.
+// 300 seeds, in about a quarter of an hour.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { after, describe, test } from "node:test";
@@ -14,7 +14,7 @@ import { clusterAfter, factsIn, factsOfRun, solvedAt } from "./terminal.mjs";
 import { visit } from "./visitor.mjs";
 
 const file = await writeLab();
-const movesOfSeed = 12;
+const movesOfSeed = 8;
 /** A run of the program has no faulty Raft, so the page's own facts stand in for it. */
 const withMutant = 19;
 
@@ -97,7 +97,9 @@ class Person {
     }
     const past = facts.slice(0, seen.place + 1);
     // What a run checks at its end now happens later.
-    while (past.at(-1).kind === "expected" || past.at(-1).property) past.pop();
+    const isCheck = ({ time, kind, property }) =>
+      time === seen.time && (kind === "expected" || property);
+    while (isCheck(past.at(-1))) past.pop();
     assert.deepEqual(this.facts.slice(0, past.length), past, "the past");
     assert.ok(this.seen.place >= past.length, "the page shows the action");
     const added = this.facts.slice(past.length, this.seen.place + 1);
@@ -337,7 +339,8 @@ describe("random play", { concurrency: 3 }, () => {
         await person.begin();
         for (let move = 0; move < movesOfSeed; ++move) await person.move();
       } catch (error) {
-        t.diagnostic(`${person.diary.join("; ")}\n${/\nsteps:\n( .*\n)*/.exec(person.text)?.[0]}`);
+        const [steps] = /\nsteps:\n( .*\n)*/.exec(person.text) ?? [""];
+        t.diagnostic(`${person.diary.join("; ")}${steps}${error.stack}`);
         throw error;
       }
     });

@@ -126,9 +126,9 @@ function install() {
       await drawn();
       document.querySelector(".sheet").shadowRoot.querySelector(".cm-content").focus();
     },
-    leaveText() {
-      document.activeElement.blur();
-      press("e");
+    async leaveText() {
+      button("Close the scenario").click();
+      await drawn();
     },
   };
 }
