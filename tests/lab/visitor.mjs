@@ -61,7 +61,7 @@ function install() {
     let file = null;
     const { createObjectURL } = URL;
     URL.createObjectURL = (blob) => createObjectURL(file = blob);
-    HTMLAnchorElement.prototype.click = () => undefined;
+    globalThis.HTMLAnchorElement.prototype.click = () => undefined;
     button("Export").click();
     button(name).click();
     while (!file) await drawn();
