@@ -173,8 +173,8 @@ test("later steps that an action makes impossible stay, and are skipped", async 
   const { page, text, after } =
     await acting((page) => choose(page, "A", "Crash"), "A crashes", "crash: A");
   assert.match(text, /^ {4}propose: {command: SetX=11, to: A}$/m);
-  assert.ok(after.some((line) => /Skipped 'propose: /.test(line)));
-  assert.ok(after.some((line) => line.includes('"partitioned"')));
+  assert.ok(after.some((line) => /Skipped the step in line \d+: it waited in vain/.test(line)));
+  assert.ok(after.some((line) => /"becameLeader"/.test(line) && /"term":2/.test(line)));
   await page.close();
 });
 

@@ -199,7 +199,7 @@ test("a click that makes the task's condition impossible leaves the task", async
   await hand(page, "mine.yaml", remark.replace("B or C is leader", "SetX=1 is applied twice"));
   await lessonOf(page).waitFor();
   await make(page, ["A: Crash"]);
-  assert.match(await textOf(page), /# .*SetX=1 is applied twice/);
+  assert.match(await textOf(page), /^ {2}- SetX=1 is applied twice$/m);
   await lessonOf(page).getByText("Elect another server.").waitFor();
   assert.equal(await solved(page).count(), 0);
   await page.close();

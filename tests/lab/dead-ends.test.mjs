@@ -52,7 +52,7 @@ function clickIn({ servers, task }, pick, count) {
   ].filter((line) => task.allowed.includes(line.split(":")[0])));
 }
 
-// The lesson after these moves. An impossible click is left out, as in the page.
+// The lesson after these moves. The run skips an impossible click.
 async function clicked(lesson, planned, pick) {
   let { scenario } = lesson;
   let time = lesson.task.opens;
@@ -64,11 +64,9 @@ async function clicked(lesson, planned, pick) {
     const stray = clickIn(lesson, pick, count);
     for (const action of pick([[move], [move], [move], [stray, move], [move, stray], []])) {
       time += 1000 * pick([0, 1, 2, 3, 5, 7, 10, 40]);
-      const acted = [...scenario.matchAll(/- at: (\d+) ms/g)].map(([, at]) => 1000 * at)
-        .filter((at) => at <= time);
-      const step = { time, acted, actions: [action] };
-      const { text } = JSON.parse(await ask({ what: "write", text: scenario, step }));
-      if (await loads(text)) scenario = text;
+      const acted = [...scenario.matchAll(/- at: (\d+) ms/g)].filter(([, at]) => 1000 * at <= time);
+      const step = { time, index: acted.length, action };
+      scenario = JSON.parse(await ask({ what: "write", text: scenario, step })).text;
     }
   }
   return runOf(scenario);

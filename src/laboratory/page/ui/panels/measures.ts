@@ -53,7 +53,8 @@ export class Measures implements Part {
         ...["p50", "p90", "p99", "max", "never"].map((name) => el("th", {}, name)))), this.table),
       this.chosen, el("div", { className: "row" }, this.openIt, this.stop), this.progress));
 
-  private runsAtOnce = 1;
+  /** At first none: the core may know this scenario from another text, or with another seed. */
+  private runsAtOnce = 0;
   private isAsking = false;
   private hasFailed = false;
 
