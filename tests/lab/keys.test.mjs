@@ -13,7 +13,7 @@ test("keys act on the selected server, and on the one that has the focus", async
   await goToTime(page, 16_000);
   for (const [key, words] of [
     ["c", "B crashes"], ["c", "B restarts"], ["z", "B pauses"], ["z", "B resumes"],
-    ["x", "B is cut off"], ["h", "works"], ["t", "B times out"], ["o", "B is to lead"],
+    ["x", "B is cut off"], ["h", "all links work"], ["t", "B times out"], ["o", "B is to lead"],
     ["r", "a client sends"],
   ]) {
     if (key === "c" && words === "B crashes") await keys.press("2");
