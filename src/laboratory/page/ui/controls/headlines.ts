@@ -76,6 +76,7 @@ const plots = new WeakMap<Run, Plot>();
 
 /** Whether the sentence tells a turning point. */
 export function isHeadline(run: Run, { steps }: Sentence): boolean {
+  if (run.foreign) return false;  // its facts have only their kinds, and it is never free play
   const plot = plots.get(run) ?? new Plot();
   plots.set(run, plot);
   plot.grow(run);
