@@ -118,10 +118,11 @@ test("healing one link of a partition is one step, and Heal heals the rest", asy
 
 test("the page and the teacher's check give one verdict", async () => {
   const page = await open(file, { hash: "#lesson=11" });
-  await make(page, ["key r", "S1: Crash", "S1: Restart"]);
-  await page.keyboard.press("End");
-  await drawn(page);
-  assert.equal(/^Solved/.test(await statusOf(page)), /^yes /m.test(await handIn(page)));
+  await make(page, ["key r"]);
+  await lessonOf(page).getByText(/^Solved at/).waitFor();
+  await make(page, ["S1: Crash", "S1: Restart"]);
+  assert.match(await statusOf(page), /^Solved at/);
+  assert.match(await handIn(page), /^yes /m);
   await page.close();
 });
 
