@@ -165,7 +165,7 @@ TEST(Recording, CanBeTakenInPartsThatMakeTheWhole) {
       const std::vector<Json> parts = partsOf(scenario, events);
       Json joined = parts.back();
       for (const char* list : {"facts", "deeds", "sentences", "marks", "notes", "changes",
-                               "flights", "steps", "texts", "answers"}) {
+                               "flights", "delays", "events", "steps", "texts", "answers"}) {
         joined[list] = Json::array();
         for (const Json& part : parts) {
           joined[list].insert(joined[list].end(), part[list].begin(), part[list].end());

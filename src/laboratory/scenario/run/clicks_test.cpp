@@ -16,17 +16,19 @@ std::string impossibleIn(const std::string& text) {
   return out;
 }
 
-// At 12 ms, B and C each get A's RequestVote.
+// At 12 ms, B and C each get A's RequestVote. A paused server leaves it waiting.
 TEST(AfterEvents, AStepActsBetweenTheEventsOfAnInstant) {
-  expectHolds(steps + "- {at: 12 ms, after events: 0, expect: [B is in term 0, C is in term 0]}");
-  expectHolds(steps + "- {at: 12 ms, after events: 1, expect: [B is in term 1, C is in term 0]}");
-  expectHolds(steps + "- {at: 12 ms, after events: 99, expect: [B is in term 1, C is in term 1]}");
+  const std::string pause = steps + "- {at: 12 ms, pause: [B, C], after events: ";
+  expectHolds(pause + "0, expect: [B is in term 0, C is in term 0]}");
+  expectHolds(pause + "1, expect: [B is in term 1, C is in term 0]}");
+  expectHolds(pause + "99, expect: [B is in term 1, C is in term 1]}");
 }
 
 TEST(AfterEvents, TheCountBeginsAtThePreviousStep) {
-  expectHolds(steps +
-              "- {at: 12 ms, after events: 1, note: Now.}\n"
-              "- {at: 12 ms, after events: 0, expect: C is in term 0}");
+  const std::string pause = steps + "- {at: 12 ms, after events: 1, note: Now.}\n" +
+                            "- {at: 12 ms, pause: C, after events: ";
+  expectHolds(pause + "0, expect: C is in term 0}");
+  expectHolds(pause + "1, expect: C is in term 1}");
 }
 
 // A stand-in for the lab: after each event, a step at the run's spot must meet the same world.
