@@ -102,6 +102,16 @@ function(raftlab_cold target release sanitizers)
     ${target} PRIVATE $<$<CONFIG:Release>:${release}> $<$<CONFIG:Sanitizers>:${sanitizers}>)
 endfunction()
 
+# Lets a library count for gcov how often each of its lines runs (./dev coverage). The tests stay as
+# they are in a release, and raftlab_link_first() gives them the library's inline functions.
+function(raftlab_count_lines library)
+  list(JOIN RAFTLAB_COUNTED "|" floors)
+  # A function that GCC inlines early has no counter of its own. These floors start no thread.
+  target_compile_options(${library} PRIVATE --coverage -O1 -fno-early-inlining
+                         -fprofile-update=single "-fprofile-filter-files=src/[a-z]+/(${floors})/")
+  target_link_options(${library} INTERFACE --coverage)
+endfunction()
+
 # raftlab_floor(<name> [INSTALL] [COMPONENT <component>] [EXPORT <set>] [PROGRAM <name>]
 #               [COLD] [SPLIT <room>...]
 #               [HOT <source>...] [LINKS <floor below>...]
@@ -169,6 +179,9 @@ function(raftlab_floor name)
       PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
   elseif(floor_COLD)
     raftlab_cold(${library} -O1 -O0)
+  endif()
+  if(name IN_LIST RAFTLAB_COUNTED)
+    raftlab_count_lines(${library})
   endif()
   foreach(below IN LISTS floor_LINKS)
     if(TARGET raftlab_${below})
