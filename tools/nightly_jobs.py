@@ -17,12 +17,11 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 PRESETS = ("release", "sanitizers", "threads")
 # This builds the programs that the searches run, and shows that they pass with the usual seeds.
 BUILD = ("./dev test --standard "
-         "'^((node|simulator)/Seeded.NoRun|redis/WithoutASavepoint|cli/command_line.Server$)'")
-STORE_TESTS = ("*Savepoint*:WaitingCrowd.*:SortedSets.FollowAModel*:Streams.AMemberThatLoads*:"
-               "Elements.ByKey*:StoreHunt.FindsNothing*")
+         "'^((node|simulator)/Seeded.NoRun|redis/Seeded.No|cli/command_line.Server$)'")
+STORE_TESTS = "Seeded.*:WaitingCrowd.*:SortedSets.FollowAModel*:Elements.ByKey*"
 # The programs that take RAFTLAB_SEEDS, with their tests, and the seeds of about a minute.
 GENERATORS = (("node_test", "Seeded.NoRun*", 1000), ("simulator_test", "Seeded.NoRun*", 1000),
-              ("redis_test", STORE_TESTS, 15))
+              ("redis_test", STORE_TESTS, 300))
 # A job that takes so many seconds, with its build, has failed.
 USUAL_LIMIT = 20 * 60
 LONG_LIMIT = 90 * 60

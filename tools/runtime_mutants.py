@@ -34,7 +34,7 @@ def header(patch: pathlib.Path, key: str) -> list[str]:
 
 def known_tests() -> dict[str, str]:
     """Returns the program that has each test."""
-    return {".".join(name): f"{floor}_test" for floor in ("simulator", "torment", "node")
+    return {".".join(name): f"{floor}_test" for floor in ("simulator", "torment", "redis", "node")
             for source in mutants.ROOT.glob(f"src/*/{floor}/**/*_test.cpp")
             for name in re.findall(r"^TEST(?:_F)?\((\w+),\s*(\w+)\)",
                                    source.read_text(encoding="utf-8"), re.M)}
@@ -74,7 +74,7 @@ def cmake(*arguments: str, tree: pathlib.Path = TREE) -> None:
 
 def configure() -> None:
     mutants.copy_sources(TREE)
-    cmake("--preset", "release", "-DRAFTLAB_BUILD_TESTS=ON", "-DRAFTLAB_APART=wal;node",
+    cmake("--preset", "release", "-DRAFTLAB_BUILD_TESTS=ON", "-DRAFTLAB_APART=wal;node;redis",
           f"-DCMAKE_CXX_COMPILER={os.environ.get('CXX', 'g++')}",
           f"-DCMAKE_CXX_COMPILER_LAUNCHER={shutil.which('ccache') or ''}")
 

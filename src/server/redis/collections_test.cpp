@@ -47,15 +47,6 @@ class Collections : public testing::Test {
   RespSession other{member.service, 2, "127.0.0.1:2"};
 };
 
-TEST_F(Collections, ASnapshotHoldsEachTypeInEachDatabase) {
-  say("RPUSH l a b;PEXPIRE l 500;SELECT 15;HSET h f v;SADD s m;SET k v");
-  fill("RPUSH long", 3000);
-  reload();
-  EXPECT_EQ(say("HGETALL h;SMEMBERS s;GET k;LINDEX long 2999;EXISTS l"),
-            "*2 $1 f $1 v *1 $1 m $1 v $4 2999 :0");
-  EXPECT_EQ(say("SELECT 0;LRANGE l 0 -1;PTTL l"), "+OK *2 $1 a $1 b :500");
-}
-
 TEST_F(Collections, ASnapshotThatIsCutOrChangedIsRefused) {
   say("SADD s member;SELECT 1;HSET h field v");
   const std::string bytes = savedBytes(member.store);

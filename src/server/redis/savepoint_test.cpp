@@ -1,21 +1,12 @@
 // What reaches a limit that Redis does not have has no effect at all.
-#include <map>
-
 #include <gmock/gmock.h>
 
-#include "redis/eviction.h"
-#include "redis/keyspace/keyspace_test_support.h"
 #include "redis/lua/eval_test_support.h"
-#include "redis/random_commands_test_support.h"
-#include "redis/seeds_test_support.h"
 
 namespace raft::redis::savepoint_test {
 namespace {
 
 using eval_support::Words;
-using random_commands::asScript;
-using random_commands::Command;
-using random_commands::drawCommand;
 using testing::AllOf;
 using testing::ElementsAre;
 using testing::EndsWith;
@@ -161,110 +152,6 @@ TEST_F(AtALimit, LongStringsThatDifferInFewPlacesCostNoMore) {
 
   context.version = 2;
   refuses("return #redis.call('lrange', 'z', 0, -1)", "--script-instructions");
-}
-
-Limits drawLimits(Random& random, std::uint64_t dataBytes) {
-  switch (random.below(6)) {
-    case 0: return {.scriptInstructions = 1 + random.below(12'000)};
-    case 1: return {.scriptBytes = 1 + random.below(30'000)};
-    case 2: return {.replyBytes = 1 + random.below(3000)};
-    case 3: return {.requestBytes = 100 + random.below(600)};
-    case 4: return {.requestBytes = 400, .memoryBytes = 1 + dataBytes};
-    default: return {};
-  }
-}
-
-std::string drawRequest(Random& random, std::uint64_t dataBytes) {
-  std::vector<Command> commands(1 + random.below(20));
-  for (Command& command : commands) command = drawCommand(random);
-  const bool isTransaction = random.below(2) == 0;
-  if (!isTransaction) commands = {asScript(commands)};
-  if (isTransaction && random.below(20) == 0)
-    commands.push_back({"EVAL", "redis.call('dump', 'l0')", "0"});
-  if (isTransaction && random.below(2) == 0) commands.push_back(asScript(commands));
-  std::string request =
-      beginRequest({.limits = drawLimits(random, dataBytes), .isTransaction = isTransaction});
-  for (const Command& each : commands) appendCommand(request, Words(each.begin(), each.end()));
-  return request;
-}
-
-// A store, and all that it has told its member.
-struct Observed {
-  std::string heard = {};
-  Observer observer = {
-      .onKeyChanged = [this](std::string_view key) { heard.append(key).append(" changed\n"); },
-      .onAllKeysChanged = [this] { heard += "all changed\n"; },
-      .onPublish = [this](auto channel, auto text) { heard.append(channel).append(text); }};
-  Store store = Store(&observer);
-};
-
-// One store gets random requests, and another only those that reach no limit.
-class Savepoints : public testing::Test {
- protected:
-  void run(std::uint64_t seed, std::uint64_t requests, const std::string& settings = "") {
-    Random random = {.seed = seed};
-    Observed all;
-    Observed spared;
-    all.observer.onEvicted = [this] { ++evictions; };
-    const std::string idle = beginRequest({.limits = {.memoryBytes = exemptMemoryBytes}});
-    std::string request = beginRequest({});
-    appendCommand(request,
-                  keyspace_support::partsOf("CONFIG SET notify-keyspace-events KEAn" + settings));
-    for (std::uint64_t i = 0; i < firstScripts; ++i) {
-      appendCommand(request, Words{"EVAL", "--" + std::to_string(i), "0"});
-    }
-    for (std::uint64_t index = 1; index <= requests; ++index) {
-      const Context context = {index, std::chrono::milliseconds(10 * index), index, version};
-      const std::string answer = all.store.apply(context, request);
-      const std::size_t end = answer.find(nothingHasChanged);
-      const bool isStopped = end != std::string::npos;
-      const std::string other = spared.store.apply(context, isStopped ? idle : request);
-      ASSERT_EQ(other, isStopped ? "" : answer) << seed << " " << index;
-      ASSERT_NO_FATAL_FAILURE(assertEqual(all, spared)) << seed << " " << index;
-      if (isStopped) ++stops[answer.substr(answer.rfind(' ', end - 1))];
-      refusals += answer.contains("OOM command") ? 1 : 0;
-      request = drawRequest(random, all.store.data().countedBytes(version));
-    }
-  }
-
-  void runWithEachPolicy() {
-    seeds_support::forEachSeed(evictionPolicies.size(), [&](std::uint64_t seed) {
-      const EvictionPolicy& policy = evictionPolicies.at(seed % evictionPolicies.size());
-      run(seed, 150,
-          " maxmemory 9000 maxmemory-databases 0,1 maxmemory-policy " + std::string(policy.name));
-    });
-    if (!seeds_support::areSeedsUsual()) return;
-    EXPECT_GT(std::min(evictions, refusals), 100);
-  }
-
-  static void assertEqual(Observed& one, Observed& other) {
-    ASSERT_EQ(std::exchange(one.heard, {}), std::exchange(other.heard, {}));
-    ASSERT_EQ(one.store.digest(), other.store.digest());
-    ASSERT_EQ(one.store.data().bytes(), other.store.data().bytes());
-    ASSERT_EQ(evictableBytes(one.store.data()), evictableBytes(other.store.data()));
-    ASSERT_EQ(keyspace_support::savedBytes(one.store), keyspace_support::savedBytes(other.store));
-  }
-
-  std::map<std::string, int> stops;  // by the last word of the advice
-  int evictions = 0;
-  int refusals = 0;
-  std::uint64_t firstScripts = 0;  // the stores begin with so many
-  MachineVersion version = latestVersion;
-};
-
-TEST_F(Savepoints, AfterALimitAStoreIsLikeOneThatNeverGotTheRequest) {
-  seeds_support::forEachSeed(30, [&](std::uint64_t seed) { run(seed, 200); });
-  if (!seeds_support::areSeedsUsual()) return;
-  EXPECT_THAT(stops,
-              AllOf(testing::SizeIs(6), testing::Each(testing::Pair(testing::_, testing::Gt(20)))));
-}
-
-TEST_F(Savepoints, AlsoAtFullMemoryWithEachPolicy) { runWithEachPolicy(); }
-
-TEST_F(Savepoints, AlsoWithTheFullScriptCacheOfVersion4) {
-  version = 4;
-  firstScripts = maxEvaluatedScripts;
-  runWithEachPolicy();
 }
 
 }  // namespace

@@ -8,7 +8,7 @@
 #include <gmock/gmock.h>
 
 #include "raft/effort_test_support.h"
-#include "redis/random_commands_test_support.h"
+#include "redis/laws/generator_test_support.h"
 #include "redis/request.h"
 #include "redis/seeds_test_support.h"
 #include "redis/store.h"
@@ -16,12 +16,8 @@
 namespace raft::redis::versions_agreement_test {
 namespace {
 
-using random_commands::Command;
+using Command = laws::Texts;
 using Words = std::vector<std::string_view>;
-
-constexpr auto morePatterns = std::to_array<std::string_view>(
-    {"GET sK", "MGET sK bK nK", "PTTL sK", "INCR sK", "INCRBYFLOAT nK 0.1", "LPOP sK", "HGETALL hK",
-     "ZRANGE zK 0 -1", "XRANGE xK - +", "XPENDING xK g", "PFCOUNT pK", "SCAN 0", "RANDOMKEY"});
 
 // Each follows a write.
 constexpr auto scriptEndings = std::to_array<std::string_view>({
@@ -54,29 +50,26 @@ struct Step {
   }
 };
 
-Command drawKnownCommand(Random& random, MachineVersion version) {
-  while (true) {
-    Command command =
-        random.below(4) == 0
-            ? random_commands::fillIn(morePatterns.at(random.below(morePatterns.size())), random)
-            : random_commands::drawCommand(random);
-    if (version == 1 && command[0] == "SELECT") continue;
-    if (resolve(Words(command.begin(), command.end()), version)) return command;
-  }
+// The store's answer to WATCH is for the session, and a SHA-1 would hide the cause of a difference.
+// Version 1 has one database.
+bool isComparable(const CommandSpec& row, MachineVersion version) {
+  const bool namesDatabase = row.syntax.contains("db");
+  return row.since <= version && laws::runsInStore(row) && !row.has(CommandSpec::Audited) &&
+         !row.isContainer() && !row.syntax.contains("sha") && !row.is(CommandKind::Watch) &&
+         (version > 1 || !namesDatabase);
 }
 
 std::string scriptWith(std::string_view ending) {
   return "redis.call('incr', 'runs') " + std::string(ending);
 }
 
-Command drawCall(Random& random, MachineVersion version) {
+Command drawCall(Random& random, laws::Generator& generator) {
   const std::string script = scriptWith(scriptEndings.at(random.below(scriptEndings.size())));
   switch (random.below(10)) {
     case 0: return {"EVAL", script, "0"};
     case 1: return {"SCRIPT", "LOAD", script};
     case 2: return {"EVALSHA", sha1Hex(script), "0"};
-    case 3: return random_commands::asScript({drawKnownCommand(random, version)});
-    default: return drawKnownCommand(random, version);
+    default: return generator.draw().words;
   }
 }
 
@@ -91,19 +84,18 @@ Limits drawLimits(Random& random) {
   }
 }
 
-Step drawStep(Random& random, MachineVersion version) {
+Step drawStep(Random& random, laws::Generator& generator, MachineVersion version) {
   Step step = {.seed = random.next()};
   step.header.limits = drawLimits(random);
   step.header.protocol = random.below(2) == 0 ? Protocol::Resp2 : Protocol::Resp3;
   step.header.isTransaction = random.below(3) == 0;
-  step.commands = {drawCall(random, version)};
+  step.commands = {drawCall(random, generator)};
   if (!step.header.isTransaction) return step;
   if (version > 1 && random.below(30) == 0) {
-    step.commands = {random_commands::fillIn("SADD integers N N N", random),
-                     {"SMEMBERS", "integers"}};
+    step.commands = {{"SADD", "integers", "1", "20", "300"}, {"SMEMBERS", "integers"}};
     return step;
   }
-  while (random.below(4) != 0) step.commands.push_back(drawCall(random, version));
+  while (random.below(4) != 0) step.commands.push_back(drawCall(random, generator));
   if (random.below(4) == 0) step.commands.insert(step.commands.end(), 40, {"RENAME", "no", "key"});
   return step;
 }
@@ -186,10 +178,10 @@ struct Difference {
 
 constexpr auto differences = std::to_array<Difference>({
     {3, "PUBLISH gives a script 1",
-     [](const Case& c) { return c.calls("PUBLISH") && c.hasSameEffect(); }},
+     [](const Case& c) { return c.calls("publish") && c.hasSameEffect(); }},
     {3, "a small set of integers is sorted",
      [](const Case& c) {
-       return c.calls("SMEMBERS") && c.hasSameEffect() &&
+       return (c.calls("SMEMBERS") || c.calls(":set")) && c.hasSameEffect() &&
               std::ranges::is_permutation(c.old.replies, c.now.replies);
      }},
     {3, "a Lua table has its long keys in another order",
@@ -200,6 +192,8 @@ constexpr auto differences = std::to_array<Difference>({
      [](const Case& c) { return c.calls("redis.call('info')") && c.isUndoneFor("'info'"); }},
     {5, "so does one that fails at a call of Redis 7.4 or 8",
      [](const Case& c) { return c.calls("redis.call('msetex'") && c.isUndoneFor("'msetex'"); }},
+    {6, "the options of Redis 7.4 are no errors",
+     [](const Case& c) { return c.calls("NOVALUES") || (c.calls("xread") && c.calls("+")); }},
 });
 
 class ReleasedVersion : public testing::TestWithParam<std::uint32_t> {
@@ -210,7 +204,10 @@ class ReleasedVersion : public testing::TestWithParam<std::uint32_t> {
     const bool evicts = released >= firstEvictingVersion && seed % 4 == 0;
     if (evicts)
       steps.push_back({.commands = {{"CONFIG", "SET", "maxmemory-policy", "allkeys-lru"}}});
-    while (steps.size() < 40) steps.push_back(drawStep(random, released));
+    const Millis clock = 400;
+    const auto isKnown = [this](const CommandSpec& row) { return isComparable(row, released); };
+    laws::Generator generator(seed, clock, {.admits = isKnown, .scriptsArePlain = true});
+    while (steps.size() < 40) steps.push_back(drawStep(random, generator, released));
     Store reference;
     std::vector<Outcome> expected(steps.size());
     for (std::size_t i = 0; i < steps.size(); ++i) expected[i] = run(reference, steps, i, released);

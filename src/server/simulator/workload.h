@@ -33,8 +33,8 @@ std::unique_ptr<Workload> streamWorkload(World& world);
 std::unique_ptr<Workload> bulkWorkload(World& world);
 // Clients that cache counters, in each mode of CLIENT TRACKING, and writers of those.
 std::unique_ptr<Workload> trackingWorkload(World& world);
-// Hash fields with short TTLs, and their readers.
-std::unique_ptr<Workload> fieldWorkload(World& world);
+// Each command with keys, from the command table.
+std::unique_ptr<Workload> tableWorkload(World& world);
 // An admin who grants and revokes, and clients of that user. Its judge restarts all members.
 std::unique_ptr<Workload> userWorkload(World& world);
 // A full cache in two databases, and locks in database 0. Its memory limit has no room for bulk.

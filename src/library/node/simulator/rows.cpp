@@ -60,7 +60,7 @@ const Row Rows::settings_[] = {
   {"stream workload",          {  0,   0,   0,   0,   0,  25}},
   {"bulk workload",            {  0,   0,   0,   0,   0,  50}},
   {"tracking workload",        {  0,   0,   0,   0,   0,  40}},
-  {"field workload",           {  0,   0,   0,   0,   0,  40}},
+  {"table workload",           {  0,   0,   0,   0,   0,  40}},
   {"user workload",            {  0,   0,   0,   0,   0,  50}},
 };
 

@@ -189,6 +189,7 @@ constexpr auto clusterRows = std::to_array<CommandSpec>({
      .needs = {"slow"},
      .handler = clusterKeySlot,
      .summary = "Returns a key's hash slot.",
+     .syntax = "key",
      .since = 5},
     {.name = "readonly",
      .arity = 1,

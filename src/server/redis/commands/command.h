@@ -211,6 +211,9 @@ struct CommandSpec {
       handler = {};
   // One sentence, for COMMAND DOCS. That of a subcommand is stored data: the store answers HELP.
   std::string_view summary = {};
+  // The words after its name, with all options. The tests draw their commands from it, and
+  // laws/syntax_test_support.h has the notation.
+  std::string_view syntax = {};
   // The version that brought it. The store does not know it under an earlier one. A command with a
   // SessionHandler or an AdminHandler never goes there, so a session takes it under any version.
   MachineVersion since = 1;

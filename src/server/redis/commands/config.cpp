@@ -230,7 +230,8 @@ constexpr auto configRows = std::to_array<CommandSpec>({
      .needs = {"admin slow dangerous"},
      .traits = trait::setsUp,
      .handler = configGet,
-     .summary = "Returns the settings that match the patterns."},
+     .summary = "Returns the settings that match the patterns.",
+     .syntax = "pattern..."},
     {.name = "config|set",
      .arity = -4,
      .flags = CommandSpec::NoScript | CommandSpec::Audited,
@@ -239,6 +240,8 @@ constexpr auto configRows = std::to_array<CommandSpec>({
      .check = checkConfigSet,
      .handler = configSet,
      .summary = "Changes settings of the whole cluster.",
+     .syntax = "(NOTIFY-KEYSPACE-EVENTS events|REDELIVERY (YES|NO)|MAXMEMORY "
+               "(bytes|DEFAULT)|MAXMEMORY-DATABASES db [MAXMEMORY-POLICY policy])...",
      .since = 2},
 });
 

@@ -80,6 +80,7 @@ constexpr auto rows = std::to_array<CommandSpec>({
      .needs = {"write hyperloglog fast", Access::Write},
      .handler = pfadd,
      .summary = "Adds elements to a HyperLogLog, and tells whether it has changed.",
+     .syntax = "hll [member...]",
      .since = 3},
     {.name = "pfcount",
      .arity = -2,
@@ -88,6 +89,7 @@ constexpr auto rows = std::to_array<CommandSpec>({
      .needs = {"read hyperloglog slow", Access::Read},
      .handler = pfcount,
      .summary = "Estimates the number of distinct elements in HyperLogLogs.",
+     .syntax = "hll...",
      .since = 3,
      .visitedBytes = bytesOfCount},
     {.name = "pfmerge",
@@ -97,6 +99,7 @@ constexpr auto rows = std::to_array<CommandSpec>({
      .needs = {"write hyperloglog slow", Access::ReadWrite, Access::Read},
      .handler = pfmerge,
      .summary = "Adds the elements of HyperLogLogs to the first one.",
+     .syntax = "hll...",
      .since = 3},
 });
 

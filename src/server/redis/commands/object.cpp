@@ -83,6 +83,7 @@ constexpr auto objectRows = std::to_array<CommandSpec>({
      .needs = {"keyspace read slow"},
      .handler = objectEncoding,
      .summary = "Names the encoding that Redis would give a value.",
+     .syntax = "key",
      .since = 2},
     {.name = "object|refcount",
      .arity = 3,
@@ -91,6 +92,7 @@ constexpr auto objectRows = std::to_array<CommandSpec>({
      .needs = {"keyspace read slow"},
      .handler = objectRefcount,
      .summary = "Answers 1 for a key that is there.",
+     .syntax = "key",
      .since = 2},
     {.name = "memory",
      .arity = -2,
@@ -104,6 +106,7 @@ constexpr auto objectRows = std::to_array<CommandSpec>({
      .needs = {"read slow"},
      .handler = memoryUsage,
      .summary = "Tells how many bytes a key counts against the limit of memory.",
+     .syntax = "key [SAMPLES count]",
      .since = 2},
 });
 

@@ -124,6 +124,7 @@ constexpr CommandSpec sentinelRow(std::string_view name, int arity,
           .traits = trait::setsUp | trait::atSentinelPort | trait::forGuests,
           .handler = handler,
           .summary = summary,
+          .syntax = arity == 3 ? "master" : "",
           .since = 2};
 }
 
@@ -148,6 +149,7 @@ constexpr auto sentinelRows = std::to_array<CommandSpec>({
      .traits = trait::atSentinelPort,
      .handler = sentinelCheckQuorum,
      .summary = "Tells whether enough members answer to elect a leader.",
+     .syntax = "master",
      .since = 3},
     {.name = "sentinel|failover",
      .arity = 3,
@@ -157,6 +159,7 @@ constexpr auto sentinelRows = std::to_array<CommandSpec>({
      .check = checkFailover,
      .handler = CommandSpec::AdminHandler{},
      .summary = "Hands the leadership to another member.",
+     .syntax = "master",
      .since = 3},
 });
 

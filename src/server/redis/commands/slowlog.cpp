@@ -68,6 +68,7 @@ constexpr auto slowlogRows = std::to_array<CommandSpec>({
      .needs = {"admin slow dangerous"},
      .handler = slowlogGet,
      .summary = "Returns the newest entries: 10, the given count, or all for -1.",
+     .syntax = "[count]",
      .since = 2},
     {.name = "slowlog|len",
      .arity = 2,

@@ -237,6 +237,8 @@ constexpr auto rows = std::to_array<CommandSpec>({
      .operands = Operands::Sort,
      .handler = sortAndStore,
      .summary = "Sorts a list, a set or a sorted set, and can store the result.",
+     .syntax = "(list|set|zset) [BY lookup] [LIMIT index index] [(GET lookup)...] [ASC|DESC] "
+               "[ALPHA] [STORE list]",
      .since = 6,
      .visitedBytes = bytesOfSort},
     {.name = "sort_ro",
@@ -246,6 +248,8 @@ constexpr auto rows = std::to_array<CommandSpec>({
      .needs = {"read set sortedset list slow dangerous", Access::Read},
      .handler = sortAsRead,
      .summary = "Sorts a list, a set or a sorted set.",
+     .syntax =
+         "(list|set|zset) [BY lookup] [LIMIT index index] [(GET lookup)...] [ASC|DESC] [ALPHA]",
      .since = 6,
      .visitedBytes = bytesOfSort},
 });

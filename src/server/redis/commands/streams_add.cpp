@@ -195,6 +195,8 @@ constexpr auto addRows = std::to_array<CommandSpec>({
      .needs = {"write stream fast", Access::Write},
      .handler = xadd,
      .summary = "Appends an entry to a stream.",
+     .syntax = "stream [NOMKSTREAM] [MAXLEN [=|~] count [LIMIT count]|MINID [=|~] id] newid (field "
+               "value)...",
      .since = 2},
     {.name = "xtrim",
      .arity = -4,
@@ -203,6 +205,7 @@ constexpr auto addRows = std::to_array<CommandSpec>({
      .needs = {"write stream slow", Access::Write},
      .handler = xtrim,
      .summary = "Removes a stream's oldest entries.",
+     .syntax = "stream (MAXLEN [=|~] count|MINID [=|~] id) [LIMIT count]",
      .since = 2},
 });
 

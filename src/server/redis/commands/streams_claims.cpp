@@ -208,6 +208,8 @@ constexpr auto claimRows = std::to_array<CommandSpec>({
      .needs = {"write stream fast", Access::Write},
      .handler = xclaim,
      .summary = "Gives pending entries to another consumer.",
+     .syntax = "stream group consumer idle id... [IDLE idle|TIME unixmillis] [RETRYCOUNT count] "
+               "[FORCE] [JUSTID] [LASTID id]",
      .since = 2},
     {.name = "xautoclaim",
      .arity = -6,
@@ -216,6 +218,7 @@ constexpr auto claimRows = std::to_array<CommandSpec>({
      .needs = {"write stream fast", Access::Write},
      .handler = xautoclaim,
      .summary = "Finds idle pending entries, and gives them to another consumer.",
+     .syntax = "stream group consumer idle edge [COUNT count] [JUSTID]",
      .since = 2},
 });
 

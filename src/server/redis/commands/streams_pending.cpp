@@ -144,6 +144,7 @@ constexpr auto pendingRows = std::to_array<CommandSpec>({
      .needs = {"write stream fast", Access::Write},
      .handler = xack,
      .summary = "Acknowledges entries, so that they are no longer pending.",
+     .syntax = "stream group id...",
      .since = 2},
     {.name = "xpending",
      .arity = -3,
@@ -152,6 +153,7 @@ constexpr auto pendingRows = std::to_array<CommandSpec>({
      .needs = {"read stream slow", Access::Read},
      .handler = xpending,
      .summary = "Lists or summarizes a group's pending entries.",
+     .syntax = "stream group [[IDLE idle] edge edge count [consumer]]",
      .since = 2,
      .visitedBytes = bytesOfPending},
 });

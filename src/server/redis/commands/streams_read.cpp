@@ -242,6 +242,7 @@ constexpr auto readRows = std::to_array<CommandSpec>({
      .kind = CommandKind::WaitForEntries,
      .handler = xread,
      .summary = "Returns the entries after an ID, or waits for one.",
+     .syntax = "[COUNT count] [BLOCK millis] STREAMS stream... (id|$|+){n}",
      .since = 2,
      .visitedBytes = bytesOfRead},
     {.name = "xreadgroup",
@@ -252,6 +253,8 @@ constexpr auto readRows = std::to_array<CommandSpec>({
      .kind = CommandKind::WaitForEntries,
      .handler = xreadgroup,
      .summary = "Delivers entries to a consumer of a group, or waits for one.",
+     .syntax =
+         "GROUP group consumer [COUNT count] [BLOCK millis] [NOACK] STREAMS stream... (>|id){n}",
      .since = 2},
 });
 

@@ -1,75 +1,14 @@
-// Streams in snapshots, under random commands.
+// Damaged streams in snapshots.
 #include <array>
 
 #include "redis/commands/streams_test_support.h"
 #include "redis/keyspace/stream.h"
-#include "redis/seeds_test_support.h"
 
 namespace raft::redis::streams_test::streams_snapshot_test {
 namespace {
 
 using keyspace_support::loadBytes;
 using keyspace_support::savedBytes;
-
-// Each # becomes a digit, and each % an id.
-constexpr auto commandPatterns = std::to_array<std::string_view>({
-    "XADD s * f #;XADD s * f # g #;XADD s * f #;XADD s * f #",
-    "XADD s MAXLEN ~ ## * f #",
-    "XTRIM s MAXLEN 1##",
-    "XDEL s % %",
-    "XSETID s % ENTRIESADDED ###",
-    "XREVRANGE s % - COUNT #",
-    "XREAD COUNT 2 STREAMS s %",
-    "XGROUP CREATE s g# % MKSTREAM",
-    "XGROUP CREATE s g# 0",
-    "XGROUP SETID s g# %",
-    "XGROUP DESTROY s g#",
-    "XGROUP DELCONSUMER s g# c#",
-    "XREADGROUP GROUP g# c# COUNT 1# STREAMS s >",
-    "XREADGROUP GROUP g# c# COUNT 3 STREAMS s s > %",
-    "XACK s g# % %",
-    "XCLAIM s g# c# # % % FORCE LASTID %",
-    "XAUTOCLAIM s g# c# # % COUNT 3",
-    "XPENDING s g#;XPENDING s g# IDLE # - + 9 c#",
-    "XINFO GROUPS s;XINFO CONSUMERS s g#",
-});
-
-std::string randomCommand(Random& random) {
-  std::string text;
-  for (const char c : commandPatterns[random.below(commandPatterns.size())]) {
-    if (c == '#') {
-      text += std::to_string(1 + random.below(3));
-    } else {
-      text += c == '%' ? "1000-" + std::to_string(random.below(150)) : std::string(1, c);
-    }
-  }
-  return text;
-}
-
-TEST_F(Streams, AMemberThatLoadsSnapshotsGivesTheSameReplies) {
-  const Dataset first = data;
-  seeds_support::forEachSeed(1, [&](std::uint64_t seed) {
-    data = first;
-    Random random = {.seed = seed};
-    Dataset loaded = data;
-    for (int step = 0; step < 1500; ++step) {
-      if (step == 700 || step == 1100) {
-        wait(2);
-        loaded.open(0).advance(keys().now(), 1);
-      }
-      const std::string command = randomCommand(random);
-      RequestState other = {.version = latestVersion};
-      ASSERT_EQ(say(command), runOn(loaded, other, command)) << command;
-      ASSERT_EQ(request.work, other.work) << command;
-      if (step % 50 != 0) continue;
-      const std::string bytes = savedBytes(loaded.freeze());
-      loaded = {};
-      ASSERT_TRUE(loadBytes(loaded, bytes)) << step;
-      ASSERT_EQ(loaded.digest(), data.digest());
-      ASSERT_EQ(loaded.bytes(), data.bytes());
-    }
-  });
-}
 
 class DamagedStreams : public Streams {
  protected:

@@ -76,6 +76,7 @@ constexpr int quick = 128;             // the time to apply it depends only on i
 constexpr int needsClusterMode = 256;  // with its subcommands
 constexpr int inScriptsAtRedis = 512;  // with its subcommands; not here, so the script is undone
 constexpr int hasSubcommands = 1024;   // although it has a handler
+constexpr int byChance = 2048;         // its reply depends on the request's seed
 }  // namespace trait
 
 // The part that a command plays for its session or its member. Most play none.

@@ -66,15 +66,6 @@ TEST_F(Tracking, ARollbackTellsNothing) {
   EXPECT_EQ(after("SET a 1"), drop("a"));
 }
 
-TEST_F(Tracking, AChangeInFlightFollowsTheReply) {
-  byAnn("CLIENT TRACKING ON");
-  const std::string answer = server.answer(begin(ann, "GET a"));
-  EXPECT_EQ(after("SET a 1"), "");
-  ann.complete(answer, out);
-  const std::string sent = messages();
-  EXPECT_EQ(sent + out, "_\r\n" + drop("a"));
-}
-
 TEST_F(Tracking, AChoiceCountsForOneCommandOrTransaction) {
   byAnn("CLIENT TRACKING ON OPTIN\nGET a1\nCLIENT CACHING YES\nGET a2\nGET a3");
   byAnn("CLIENT CACHING YES\nMULTI\nPTTL a4\nGET a5\nEXEC\nGET a6");
