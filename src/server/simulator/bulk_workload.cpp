@@ -25,7 +25,8 @@ class Bulk final : public Workload {
     world_.insist({{"SET", "bulk:last", "", "PX", "50"}});
     world_.await([this] {
       const redis::Store* store = world_.firstStore();
-      const bool isFreed = store != nullptr && store->data().nextDeadline() == redis::never;
+      const bool isFreed = store != nullptr && store->data().nextDeadline() > store->data().now() &&
+                           store->data().database(0).find("bulk:last") == nullptr;
       return isFreed ? "" : "an expired key stays";
     });
   }

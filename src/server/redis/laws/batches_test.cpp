@@ -91,8 +91,8 @@ void compareWithTransactions(std::uint64_t seed) {
   }
 }
 
-// A report or a log may describe the connection's buffers. An invalidation may close the connection,
-// and that follows a whole request.
+// A report or a log may describe the connection's buffers. An invalidation may close the
+// connection, and that follows a whole request.
 void compareWithPipelines(std::uint64_t seed) {
   Random random = {.seed = seed};
   Moment now;

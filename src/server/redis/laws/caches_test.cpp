@@ -101,8 +101,8 @@ class CachingClient {
     return {login(), {"HELLO", "3"}, {"SELECT", std::to_string(database_)}, tracking};
   }
 
-  // It keeps the key as it was before the request ran. If that has changed meanwhile, the reply may have
-  // either value, and an invalidation must follow. A script's call may have been refused unseen.
+  // It keeps the key as it was before the request ran. If that has changed meanwhile, the reply may
+  // have either value, and an invalidation must follow. A script's call may be refused unseen.
   void keep(const Drawn& command, const std::string& reply) {
     const bool isScript = command.row->runsScript();
     if (isErrorReply(reply) || command.isGarbled || (isScript && reply.contains("\n-"))) return;
