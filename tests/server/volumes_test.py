@@ -94,9 +94,10 @@ class Copies(VolumeTest):
 
     def test_a_stale_copy_stops_and_all_copies_together_start(self):
         members = self.cluster(*PATIENT)
-        for number, member in enumerate(members, 1):
-            self.assertEqual(member.call("INCR", "n"), number)
-            self.copy(member, f"{member.data}.old")
+        self.assertEqual([each.call("INCR", "n") for each in members], [1, 2, 3])
+        with paused(*members):  # so all copies are of one instant
+            for member in members:
+                shutil.copytree(member.data, f"{member.data}.old")
 
         stale = members.followers()[0]
         for _ in range(50):
@@ -115,7 +116,7 @@ class Copies(VolumeTest):
         for member in members:
             self.roll_back(member)
         self.start_all(members)
-        self.assertIn({each.call("GET", "n") for each in members}, ({"2"}, {"3"}))
+        self.assertEqual([each.call("GET", "n") for each in members], ["3"] * 3)
 
     def test_a_stale_copy_does_not_vote_while_the_leader_is_down(self):
         members = self.cluster(*PATIENT)
