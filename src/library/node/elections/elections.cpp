@@ -39,6 +39,7 @@ Elections::Elections(const NodeParts& node, const IdentityGuard& identity,
       crashes_(node.host, node.roster, node.server, node.links) {}
 
 void Elections::actOnCrashes(Time now) {
+  handover.abandonLostTransfer(now);
   const std::optional<Timeout> hint = crashes_.turn();
   if (!hint || now < lease.promisedUntil()) return;
   liveness.forget(hint->down);

@@ -46,6 +46,13 @@ void Handover::receive(LinkId link, ServerId from, const Candidacy& candidacy) {
 
 void Handover::receive(LinkId, ServerId, const TransferNotice& notice) { notice_ = notice; }
 
+void Handover::abandonLostTransfer(Time now) {
+  Leader* leader = node_.server.as<Leader>();
+  if (leader == nullptr) return;
+  std::optional<Transfer>& transfer = leader->beyond.transfer;
+  if (transfer && node_.links.to(transfer->to) == 0) transfer->deadline = now;
+}
+
 // Only the priority outlasts a connection, since the member may have restarted.
 Candidacy Handover::candidacyOf(ServerId member) const {
   if (member == server_.id) return own_;

@@ -24,6 +24,8 @@ class Handover {
   void receive(LinkId link, ServerId from, const Candidacy& candidacy);
   void receive(LinkId link, ServerId from, const TransferNotice& notice);
   void onApplied(ServerId peer, Index lastApplied) { peers_[peer].lastApplied = lastApplied; }
+  // A transfer blocks all commands, so one to a member that has gone ends at the next heartbeat.
+  void abandonLostTransfer(Time now);
   void describe(Status& status) const;
 
   // The other functions require a leader.

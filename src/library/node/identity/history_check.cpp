@@ -14,7 +14,9 @@ bool HistoryCheck::hasUnsentEntry(const Peer& peer) const {
   return peer.sentInTerm != term || peer.end.index > peer.sentUpTo;
 }
 
+// An only voter from an earlier copy must not stop a member that has joined since.
 void HistoryCheck::stopIfProved(ServerId id, const Peer& peer) {
+  if (!server_.configuration.contains(id)) return;
   if (hasUnsentEntry(peer) && peer.end.currentTerm == server_.currentTerm)
     links_.send(links_.to(id), AheadNotice{});
 }

@@ -13,10 +13,11 @@ void RunningNode::stop() {
 
 // A stopping leader transfers its leadership, or the cluster would have none for an election
 // timeout (thesis §3.10). It stays until it hears of its successor, which may need its vote.
+// A candidate stays for its election, since the others may have given it their votes.
 void RunningNode::continueShutdown() {
   const bool hasCalls = calls_.hasClients();
   const bool hasSuccessor = server_.isLeader() && elections_.handover.successor();
-  const bool awaitsLeader = reporter_.awaitsSuccessor();
+  const bool awaitsLeader = reporter_.awaitsSuccessor() || server_.is<Candidate>();
   if (hasSuccessor && !elections_.handover.awaitsBetterSuccessor()) inbox_.transferLeadership(0);
   const bool isDone = !hasSuccessor && !awaitsLeader && !(hasCalls && forwarder_.route().exists());
   if (isDone || host_.now() >= stopAt_) close({Error::Code::Stopped});

@@ -143,6 +143,19 @@ TEST_F(Disks, OneFullDiskIsNoReasonToRefuseDataWhileTheOthersAnswer) {
   EXPECT_TRUE(allBecomeWell());
 }
 
+// While a voter is down, the newcomer stays a learner.
+TEST_F(Disks, ALeaderWithoutSpareRoomKeepsNoLogForAStalledLearner) {
+  SimulatedMember& full = leader();
+  follower().crash(Crash::Kill);
+  SimulatedMember& learner = cluster.newMember();
+  learner.settings.join = {full.settings.address};
+  ASSERT_TRUE(learner.start() && write(learner));
+  learner.stall(Worker::Log, 60s);
+  fill(full);
+  ASSERT_TRUE(raises(full, DiskFull) && write(full));
+  EXPECT_TRUE(cluster.await(full.snapshot(1s)));
+}
+
 TEST_F(Disks, WithAMemberDownOneFullDiskLeavesNoRoom) {
   SimulatedMember& member = follower();
   otherFollower().crash(Crash::Kill);

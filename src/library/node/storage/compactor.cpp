@@ -90,7 +90,9 @@ bool Compactor::shouldCompact(Index saved, const ServerSet& connected, bool hasS
     const Time now = host_.now();
     compactAt_ = std::min(compactAt_, now + timeoutsUntilCompaction * settings_.electionTimeout);
     ServerSet followers = server_.configuration.members() & connected;
-    if (!hasSpareRoom) followers = followers - leader->beyond.catchingUp;  // these have the backlog
+    // A learner gets only spare room, and those that catch up have the backlog.
+    if (!hasSpareRoom)
+      followers = (followers & server_.configuration.allVoters()) - leader->beyond.catchingUp;
     if (now < compactAt_ && !those(followers, isBehind).empty()) return false;
   }
   compactAt_ = Time::max();
