@@ -89,6 +89,7 @@ class SimulatedMember final : private Host, private Endpoint {
 
   bool isUp() const { return process_ != nullptr; }
   bool isAwake() const { return isUp() && pausedUntil_ <= timeline_.now(); }
+  bool isStopping() const { return isUp() && process_->isStopping; }
   // Returns the last status if the member is down.
   Status status() const { return isUp() ? process_->node->status() : lastStatus_; }
   // The simulator's number for the member, which may differ from its Raft id.

@@ -280,19 +280,6 @@ TEST_F(FoundedAlone, AWipedFounderThatHasElectedItselfStopsForGood) {
   EXPECT_TRUE(write(second));
 }
 
-TEST_F(FoundedAlone, AStaleCopyThatHasElectedItselfDoesNotCondemnTheLatestFolder) {
-  SimulatedMember& copy = cluster.copyOf(first);
-  grow();
-  first.crash(Crash::Kill);
-  cluster.isolate(copy, 2s);
-  ASSERT_TRUE(copy.start());
-  ASSERT_TRUE(stops(copy));
-  ASSERT_GT(copy.status().term, first.status().term);
-  EXPECT_EQ(copy.status().problemCode, Error::Code::Stale);
-  ASSERT_TRUE(first.start());
-  EXPECT_TRUE(write(first));
-}
-
 TEST_F(FoundedAlone, AWipedFounderStopsAlsoAfterItsRemoval) {
   grow();
   wipe(first);

@@ -52,8 +52,8 @@ void Nemesis::crashInJob() {
   countIfRises("crashes in a job");
   constexpr std::array workers{Worker::Log, Worker::Machine, Worker::Transfer};
   const Worker worker = timeline_.oneOf(workers);
-  SimulatedMember& member =
-      worker == Worker::Transfer ? timeline_.oneOf(cluster_.members) : victim();
+  const bool isAny = worker == Worker::Transfer && victims.empty();  // a leader fetches nothing
+  SimulatedMember& member = isAny ? timeline_.oneOf(cluster_.members) : victim();
   if (worker == Worker::Transfer) leaveBehind(member);
   timeline_.note(member.name() + " will crash in a job");
   const Crash crash = anyCrash();
@@ -262,6 +262,7 @@ void Nemesis::cutOff(SimulatedMember& leader) {
 // Random choices.
 
 SimulatedMember& Nemesis::victim() {
+  if (!victims.empty()) return *timeline_.oneOf(victims);
   SimulatedMember* leader = timeline_.oneIn(2) ? cluster_.leader() : nullptr;
   return leader ? *leader : timeline_.oneOf(cluster_.members);
 }

@@ -28,6 +28,9 @@ class Nemesis {
   Duration delayTransferOf(SimulatedMember& leader);
   void cutOff(SimulatedMember& leader);
 
+  // Unless it is empty, victim() picks one of these.
+  std::vector<SimulatedMember*> victims = {};
+
  protected:
   friend struct Rows;
 

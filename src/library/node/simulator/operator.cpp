@@ -55,7 +55,9 @@ void Operator::play() {
     takeRandomStep();
     wait(timeline_.upTo(timeline_.oneIn(2) ? 300ms : 2s));
   }
-  if (!isOver()) repair();
+  if (isOver()) return;
+  const std::vector<Volume*> serving = repair();
+  if (serving.size() > 1 && swarm_.strikes("reverted only voter")) revertOnlyVoter(serving);
 }
 
 void Operator::wait(Duration duration) {

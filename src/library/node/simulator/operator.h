@@ -80,9 +80,10 @@ class Operator {
   void rehearse() { recoverCopy(false); }
   void drill() { recoverCopy(true); }
   void recoverCopy(bool stopsOriginal);
+  void revertOnlyVoter(const std::vector<Volume*>& volumes);
 
   // operator_remedies.cpp
-  void repair();
+  std::vector<Volume*> repair();
   std::set<const Volume*> probe(const std::vector<Volume*>& volumes);
   bool correctConfigurations(const std::vector<Volume*>& volumes);
   void carryOutRemedies(const std::vector<Volume*>& volumes,

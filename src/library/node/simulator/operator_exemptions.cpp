@@ -163,10 +163,13 @@ bool OperatorJudge::hasBroughtRivalsTerm(const Process& process,
 
 // Whether it has an entry from outside the history of a leader of its time. Only the operator can
 // cause that: by taking an entry from a member where the logs part, or by having a term used twice.
+// Only another member can be its leader, and only one that counts it as a member.
 bool OperatorJudge::isAhead(const Process& process) const {
   const StoredLog& own = process.volume.lineage.entries;
   return std::ranges::any_of(leaderships_, [&](const Leadership& it) {
-    if (it.leader->key() != process.key() || it.leader->endedAt < process.startedAt) return false;
+    if (it.leader->key() != process.key() || !it.leader->hasRunBeside(process) ||
+        !it.members.contains(process.id) || it.leader->id == process.id)
+      return false;
     const std::size_t parting = sharedLength(own, it.entries);
     if (parting == own.size()) return hasBroughtRivalsTerm(process, it);
     return ledger_.wasTaken(process.key(), own, parting) ||
@@ -174,15 +177,26 @@ bool OperatorJudge::isAhead(const Process& process) const {
   });
 }
 
-// Whether another directory of its member has promised a term or an entry that it has not.
+// Whether another directory of its member has promised a term or an entry that it has not. A copy
+// that has only led itself has promised nothing to anybody, unless it has admitted a member.
 bool OperatorJudge::isBehind(const Process& process) const {
   const Promises& own = process.promises();
+  const bool meetsLaterMember = isOnlyVoterBesideLaterMember(process);
   return std::ranges::any_of(processes_, [&](const Process& it) {
     const Promises& other = it.promises();
-    return it.isTwinOf(process) &&
+    return it.isTwinOf(process) && (it.hasHadPeer || meetsLaterMember) &&
            (other.term > own.term ||
             sharedLength(other.entries, own.entries) < other.entries.size());
   });
+}
+
+bool OperatorJudge::isOnlyVoterBesideLaterMember(const Process& process) const {
+  return process.configuration.allVoters().size() == 1 &&
+         process.configuration.isVoter(process.id) &&
+         std::ranges::any_of(processes_, [&](const Process& it) {
+           return it.cluster == process.cluster && it.hasRunBeside(process) &&
+                  !process.configuration.contains(it.id);
+         });
 }
 
 bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) {
@@ -210,7 +224,11 @@ bool OperatorJudge::hasCauseToStop(const Process& process, Error::Code code) {
       if (process.wasBehind) return true;
       if (process.wasAhead) exempt(aheadOfCopy);
       return process.wasAhead;
-    case Error::Code::Duplicate: return hasTwin;
+    case Error::Code::Duplicate:  // a clone, or an original that has started beside its clone
+      return std::ranges::any_of(processes_, [&](const Process& it) {
+        return it.isTwinOf(process) && it.hasRunBeside(process) &&
+               (process.directory != process.original || it.startedAt <= process.startedAt);
+      });
     case Error::Code::Replaced:
       // An empty member has no id yet, but a copy may have its identity.
       if (process.cluster == 0) return process.volume.lineage.isCopied;

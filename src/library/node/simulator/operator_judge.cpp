@@ -110,8 +110,7 @@ const OperatorJudge::Process* OperatorJudge::listedBy(
   const bool waitsForAdd = own.bootstrap.empty() && own.cluster.empty() && own.join.empty();
   const std::set<std::string> listed = contactsOf(own);
   const auto hasAsked = [&](const Process& asker, const Process& other) {
-    return asker.directory == process.directory && asker.startedAt <= other.endedAt &&
-           other.startedAt <= asker.endedAt &&
+    return asker.directory == process.directory && asker.hasRunBeside(other) &&
            contactsOf(asker.settings).contains(other.settings.address);
   };
   const auto isToldTo = [&](const Process& other) {
@@ -129,6 +128,7 @@ const OperatorJudge::Process* OperatorJudge::listedBy(
 
 void OperatorJudge::stepped(Process& process, const Effects& effects, const Server& server) {
   if (process.cluster == 0) noteAdmissions();
+  process.configuration = server.configuration;
   noteEntries(process, effects, server);
   if (isOver_) return;
   if (!effects.apply.entries.empty())
@@ -209,6 +209,7 @@ void OperatorJudge::noteLeader(Process& process, const Server& server) {
     while (copy.size() <= last.value) copy.push_back(process.volume.lineage.entries[copy.size()]);
   };
   upTo(server.log.lastIndex(), own->entries);
+  own->members = own->members | server.configuration.members();
   if (server.commitIndex < own->firstIndex) return;
   if (own->history == nullptr) own->history = &historyOf(*own);
   if (own->history->committed.size() > server.commitIndex.value) return;
@@ -228,6 +229,7 @@ void OperatorJudge::checkAcknowledgement(Process& process, Leadership& leadershi
     return timeline_.fail(
         std::format("{} has joined {} of the other cluster", member.name(), leader));
   leadership.firstFollowers.try_emplace(process.id, &process);
+  process.hasHadPeer = leadership.leader->hasHadPeer = true;
   if (matchIndex < leadership.firstIndex || matchIndex.value >= leadership.entries.size()) return;
   const StoredEntry& stored = process.volume.lineage.entries.at(matchIndex.value);
   if (stored == leadership.entries[matchIndex.value]) {

@@ -8,6 +8,8 @@
 // - A member that has rightly refused clients beside another cluster does not come to serve.
 // - An append takes effect at most once, and never if it is answered as not done.
 // - A member stops, or refuses its directory, only if the operator has given it a cause.
+// - Where two histories meet, the member that stops is the one that the manual's "Identity rules"
+//   name: the older copy, the clone, or the member that is ahead of its own leader.
 //
 // The exemptions are those of docs/reference/operations.md, "Limits of detection". Each proves its
 // premise from what the operator did, mostly by the ledger.
@@ -66,8 +68,10 @@ class OperatorJudge {
     Time admittedAt = {};
     bool hasStepped = false;
     bool hasRetired = false;  // the RetirementJudge checks that
+    bool hasHadPeer = false;  // it has followed a leader, or had a follower
     bool wasAhead = false;    // when it ended
     bool wasBehind = false;   // likewise
+    Configuration configuration = {};
     Promises lastPromises = {};
     Error::Code lastProblem = Error::Code::Other;
     Term firstLastTerm = 0;  // the log's last term at the start
@@ -85,14 +89,18 @@ class OperatorJudge {
     bool isTwinOf(const Process& other) const {
       return cluster == other.cluster && id == other.id && directory != other.directory;
     }
+    bool hasRunBeside(const Process& other) const {
+      return startedAt <= other.endedAt && other.startedAt <= endedAt;
+    }
     ClusterKey key() const { return {cluster, side}; }
   };
   struct Leadership {
-    const Process* leader;
+    Process* leader;
     Term term;
     Index firstIndex;
     StoredLog entries = {};
     History* history = nullptr;  // from its first commit on
+    ServerSet members = {};      // of all its configurations
     std::map<ServerId, const Process*> firstFollowers = {};
   };
 
@@ -125,6 +133,7 @@ class OperatorJudge {
   bool hasBroughtRivalsTerm(const Process& process, const Leadership& leadership) const;
   bool isAhead(const Process& process) const;
   bool isBehind(const Process& process) const;
+  bool isOnlyVoterBesideLaterMember(const Process& process) const;
   bool hasCauseToStop(const Process& process, Error::Code code);
   void exempt(std::string_view why);
 

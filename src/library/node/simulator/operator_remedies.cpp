@@ -49,7 +49,8 @@ bool isListedBy(const Volume* lister, const Volume* volume) {
 
 }  // namespace
 
-void Operator::repair() {
+// Returns the members that serve as one cluster.
+std::vector<Volume*> Operator::repair() {
   Side kept = timeline_.oneIn(5) ? Side::Staging : Side::Production;
   if (volumesOf(kept).empty()) kept = volumes_.front().lineage.side;
   timeline_.note("the repair begins");
@@ -68,7 +69,7 @@ void Operator::repair() {
     const std::string& address = each->member.settings.address;
     return (!each->member.isUp() && !isFree(address)) || !addresses.insert(address).second;
   });
-  if (volumes.empty()) return;  // the other side has taken its addresses
+  if (volumes.empty()) return {};  // the other side has taken its addresses
   // For both sides, since a member may yet turn out to have joined the other one.
   configurations_.fill(
       {{addresses.begin(), addresses.end()}, configurationOf(*volumes[0]).password});
@@ -78,10 +79,11 @@ void Operator::repair() {
   for (int round = 0; round < maxRoundsOfRemedies && !isOver(); ++round) {
     const std::set<const Volume*> serving = probe(volumes);
     const auto isOfFirst = [&](const Volume* it) { return clusterAt(it) == clusterAt(volumes[0]); };
-    if (serving.size() == volumes.size() && std::ranges::all_of(volumes, isOfFirst)) return;
+    if (serving.size() == volumes.size() && std::ranges::all_of(volumes, isOfFirst)) return volumes;
     if (!correctConfigurations(volumes)) carryOutRemedies(volumes, serving);
   }
   if (!isOver()) timeline_.fail("the remedies do not bring the cluster back");
+  return {};
 }
 
 // Returns the members that take a write. Each other one that runs must have named a problem.

@@ -74,6 +74,43 @@ void Operator::revertOneVolume() {
   wait(1s);
 }
 
+// A new cluster grows from one member. A copy from before that needs no vote, and may reuse a term.
+void Operator::revertOnlyVoter(const std::vector<Volume*>& volumes) {
+  Volume& founder = *volumes.front();
+  const auto startOthers = [&] {
+    for (Volume* volume : volumes | std::views::drop(1)) start(*volume);
+  };
+  const auto lead = [&] {
+    start(founder);
+    timeline_.runUntil([&] { return founder.member.status().role == RoleName::Leader; }, 5s);
+  };
+  for (Volume* volume : volumes) wipe(*volume);
+  for (Configuration& each : configurations_) each.list = {founder.member.settings.address};
+  lead();
+  wait(300ms);
+  const std::size_t early = copies_.size();
+  takeCopy(founder);
+  if (timeline_.oneIn(2)) stop(founder);
+  lead();
+  startOthers();
+  if (probe(volumes).size() != volumes.size()) return;
+  wait(timeline_.upTo(500ms));
+  for (Volume* volume : volumes) stop(*volume);
+  takeCopy(founder);
+  overwrite(founder, copies_[early]);
+  lead();
+  // Until its first commit, it cannot tell that it lacks members.
+  if (founder.member.isUp() && timeline_.oneIn(2)) founder.member.stall(Worker::Log, 200ms);
+  wait(timeline_.upTo(100ms));
+  startOthers();
+  timeline_.runUntil([&] { return !founder.member.isUp(); }, 5s);
+  if (founder.member.isUp() && !isOver())
+    timeline_.fail("a copy of the only voter goes on beside members that have joined later");
+  overwrite(founder, copies_.back());
+  start(founder);
+  wait(1s);
+}
+
 // The clones list each other, and still know the addresses of the originals.
 void Operator::cloneMajority() {
   const std::vector<Volume*> originals = volumesOf(Side::Production);

@@ -39,9 +39,19 @@ bool canRewind(const SimulatedMember& member) {
   return member.isChecked && !member.keepsState && !member.mayDiffer;
 }
 
+bool reaches(const SimulatedMember& member, const std::map<std::string, std::string>& files,
+             Index index) {
+  wal::MemoryFolder copy;
+  for (const auto& [name, bytes] : files) copy.put(name, bytes);
+  const auto found = rewind(copy, *member.blankMachine(UINT32_MAX), {.index = index});
+  return found && found->committed >= index;
+}
+
 }  // namespace
 
 void RewindJudge::beforeStart(SimulatedMember& member) {
+  noteStop(member);
+  members_[member.number()].compareAt = timeline_.now() + 300ms;  // after its first removals
   members_[member.number()].unwrittenBytes = 0;
   noteRoom(member);
   if (std::exchange(members_[member.number()].applied, 0) != Index{0} && canRewind(member))
@@ -51,6 +61,7 @@ void RewindJudge::beforeStart(SimulatedMember& member) {
 void RewindJudge::afterTurn(const SimulatedMember& member) {
   noteRoom(member);
   Progress& progress = members_[member.number()];
+  if (timeline_.now() >= progress.compareAt) checkRestart(member);
   if (progress.applied >= progress.known || !canRewind(member) || member.folder.isPowerCut() ||
       !member.runningNode()->hasMachine())
     return;
@@ -93,6 +104,38 @@ void RewindJudge::noteRoom(const SimulatedMember& member) {
   progress.hasLackedRoom |= folder.freeInodes() < 3 || folder.capacity() < (5 * bytes / 2) + 30'000;
 }
 
+void RewindJudge::reported(const SimulatedMember& member, const Event& event) {
+  if (std::holds_alternative<event::Stopped>(event)) noteStop(member);
+}
+
+// Of several quick restarts, the first counts.
+void RewindJudge::noteStop(const SimulatedMember& member) {
+  Progress& progress = members_[member.number()];
+  progress.compareAt = Time::max();
+  if (progress.filesAtStop.empty() && member.serviceSettings.history != 0s)
+    progress.filesAtStop = member.folder.files();
+}
+
+// It tries each snapshot, and the entry before, which needs all the log since the last one.
+void RewindJudge::checkRestart(const SimulatedMember& member) {
+  Progress& progress = members_[member.number()];
+  progress.compareAt = Time::max();
+  const auto before = std::exchange(progress.filesAtStop, {});
+  if (!canRewind(member) || hasFlippedBit(member)) return;
+  for (const std::string& name : before | std::views::keys) {
+    const std::optional<std::uint64_t> snapshot = wal::numberInName(wal::snapshotPrefix, name);
+    if (!snapshot) continue;
+    for (const Index index : {*snapshot - 1, *snapshot}) {
+      if (index <= progress.deleted || index > progress.stored || !times_.contains(index) ||
+          !isWithinHistory(member, index))
+        continue;
+      ++timeline_.counters["rewinds across a restart"];
+      if (!reaches(member, member.folder.files(), index) && reaches(member, before, index))
+        timeline_.fail(std::format("a restart takes entry {} from {}", index, member.name()));
+    }
+  }
+}
+
 void RewindJudge::lostHistory(const SimulatedMember& member, const HistoryLoss& loss) {
   noteRoom(member);
   Progress& progress = members_[member.number()];
@@ -110,6 +153,7 @@ void RewindJudge::lostHistory(const SimulatedMember& member, const HistoryLoss& 
   if (!hasCause()) timeline_.fail(member.name() + " reports without cause: " + sentenceOf(loss));
   ++timeline_.counters["losses of history"];
   progress.excused = std::max(progress.excused, loss.before);
+  if (loss.cause != HistoryLoss::Cause::Fetch) progress.deleted = progress.excused;
 }
 
 void RewindJudge::noteCommit(Index index, const Entry& entry) {
@@ -122,10 +166,10 @@ void RewindJudge::noteCommit(Index index, const Entry& entry) {
   lead_ = std::max(lead_, time - cluster_.checks.time.trueTime());
 }
 
-bool RewindJudge::mustHave(const SimulatedMember& member, Index index) {
+bool RewindJudge::isWithinHistory(const SimulatedMember& member, Index index) const {
   const auto later = std::ranges::subrange(times_.find(index), times_.end()) | std::views::values;
   const Duration age = cluster_.checks.time.trueTime() + lead_ - std::ranges::min(later);
-  return age + 100ms < member.serviceSettings.history && index > members_[member.number()].excused;
+  return age + 100ms < member.serviceSettings.history;
 }
 
 void RewindJudge::check(const SimulatedMember& member) {
@@ -136,7 +180,8 @@ void RewindJudge::check(const SimulatedMember& member) {
   if (count == 0) return;
   const auto place = timeline_.random.below(static_cast<std::uint64_t>(count));
   const auto& [index, time] = *std::next(times_.begin(), static_cast<std::int64_t>(place));
-  const bool mustReach = mustHave(member, index);
+  const bool mustReach =
+      isWithinHistory(member, index) && index > members_[member.number()].excused;
   if (mustReach && index < member.status().snapshotIndex)
     ++timeline_.counters["rewinds behind a snapshot"];
   checkAt(member, {.index = index}, mustReach);

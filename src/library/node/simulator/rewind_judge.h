@@ -1,9 +1,12 @@
 // Rewinds copies of the members' folders, before a start and now and then. Each must give the state
 // that the members had at that index or time, and must reach as far back as the history promises.
 // Only a loss that the member reports, with a cause that the run has given, shortens that.
+// A restart takes nothing: within the history's time, each state that a rewind has reached before
+// the stop is still there after the start, even beyond a gap.
 #pragma once
 #include <cstdint>
 #include <map>
+#include <string>
 
 #include "node/offline/rewind.h"
 #include "node/simulator/cause_judge.h"
@@ -21,6 +24,7 @@ class RewindJudge final : public Judge {
   void afterTurn(const SimulatedMember& member) override;
   void stepped(const SimulatedMember& member, const Effects& effects,
                const Server& server) override;
+  void reported(const SimulatedMember& member, const Event& event) override;
   void lostHistory(const SimulatedMember& member, const HistoryLoss& loss) override;
 
  private:
@@ -30,9 +34,12 @@ class RewindJudge final : public Judge {
     Index stored = 0;   // known, and durable at that member
     Index applied = 0;  // by its present process
     Index excused = 0;  // the history up to there may be gone
+    Index deleted = 0;  // the same, but not for a gap
     Index fetched = 0;
     std::uint64_t unwrittenBytes = 0;  // of the entries that wait for its disk
     bool hasLackedRoom = false;
+    std::map<std::string, std::string> filesAtStop = {};  // until they are compared
+    Time compareAt = Time::max();
   };
 
   bool hasFlippedBit(const SimulatedMember& member);
@@ -41,7 +48,9 @@ class RewindJudge final : public Judge {
   void check(const SimulatedMember& member);
   Index checkAt(const SimulatedMember& member, const RewindTarget& target, bool mustReach,
                 Index lastWholeSnapshot = UINT64_MAX);
-  bool mustHave(const SimulatedMember& member, Index index);
+  bool isWithinHistory(const SimulatedMember& member, Index index) const;
+  void noteStop(const SimulatedMember& member);
+  void checkRestart(const SimulatedMember& member);
 
   Cluster& cluster_;
   CauseJudge& causes_;

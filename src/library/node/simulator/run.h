@@ -26,6 +26,8 @@ Outcome runSlowly(std::uint64_t seed);
 Outcome runWithStores(std::uint64_t seed);
 // A run that deposes leaders while they hold leases (lease_run.cpp).
 Outcome runWithLeases(std::uint64_t seed);
+// A run whose faults strike only standbys and learners, while the voters restart (calm_run.cpp).
+Outcome runWithCalmVoters(std::uint64_t seed);
 
 // Plays a run on that timeline, for those functions.
 Outcome outcomeOf(const Timeline& timeline, const std::function<void()>& play);

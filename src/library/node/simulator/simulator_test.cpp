@@ -104,14 +104,6 @@ TEST_F(Simulated, AForwardedCommandWithoutAReplyIsUnknown) {
   EXPECT_EQ(read(leader()).value_or(""), "forwarded");
 }
 
-TEST_F(Simulated, ACleanStopTransfersLeadership) {
-  SimulatedMember& old = leader();
-  old.stop();
-  const auto anotherLeads = [&] { return cluster.leader() && cluster.leader() != &old; };
-  EXPECT_TRUE(timeline.runUntil(anotherLeads, old.settings.electionTimeout / 3));
-  EXPECT_TRUE(stops(old));
-}
-
 TEST_F(Simulated, ARemovedFollowerAndARemovedLeaderStop) {
   for (SimulatedMember* member : {&follower(), &leader()}) {
     member->mayStop = true;

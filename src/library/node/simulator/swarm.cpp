@@ -88,7 +88,8 @@ void Swarm::awaitRise(const Row& row, const std::function<std::uint64_t()>& tall
 }
 
 void Swarm::equip(SimulatedMember& member) {
-  member.judges = {&excuses, &causes, &rewinds, &promises_, &grants_, &standbys, &repairs_};
+  member.judges = {&excuses, &causes,   &rewinds,  &promises_,
+                   &grants_, &standbys, &repairs_, &stops_};
   if (has("local reads")) member.judges.push_back(&localReads_);
   if (guest != nullptr) member.judges.push_back(guest);
   for (const Row* row : drawn_) {

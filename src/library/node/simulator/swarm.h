@@ -21,6 +21,7 @@
 #include "node/simulator/repair_judge.h"
 #include "node/simulator/rewind_judge.h"
 #include "node/simulator/standby_judge.h"
+#include "node/simulator/stop_judge.h"
 
 namespace raft::node::simulator {
 
@@ -30,14 +31,14 @@ class Operator;
 struct Volume;
 
 // The kinds of run. Each is a column of weights.
-enum class Profile : std::uint8_t { Faults, Operator, Slow, Stores, Leases, Server };
+enum class Profile : std::uint8_t { Faults, Operator, Slow, Stores, Leases, Server, Calm };
 
 struct Row {
   // Runs for each new member. `random` gives all members of a run the same numbers.
   using Setting = void (*)(Cluster& cluster, SimulatedMember& member, Random random);
 
   std::string_view name;
-  std::array<std::uint8_t, 6> percent;  // of the runs that draw it, by Profile
+  std::array<std::uint8_t, 7> percent;  // of the runs that draw it, by Profile
   // Without one, the run asks Swarm::has() for a setting, and Swarm::strikes() for a fault.
   std::variant<std::monostate, Setting, void (Nemesis::*)(), void (Faults::*)(),
                void (Operator::*)(), void (Operator::*)(Volume&)>
@@ -116,6 +117,7 @@ class Swarm {
   GrantJudge grants_{cluster};
   LocalReadJudge localReads_{cluster};
   RepairJudge repairs_{cluster.timeline};
+  StopJudge stops_{cluster.timeline};
 };
 
 }  // namespace raft::node::simulator
