@@ -4,34 +4,12 @@
 #include <utility>
 
 #include "machine/replicated.h"
+#include "node/directory/read_only_folder.h"
 #include "node/state/snapshot_stream.h"
 
 namespace raft::node {
 
 namespace {
-
-// Refuses all changes, and skips syncs, which a read-only disk may refuse.
-class ReadOnlyFolder final : public wal::Folder {
- public:
-  explicit ReadOnlyFolder(wal::Folder& folder) : folder_(folder) {}
-
-  wal::Result<std::vector<std::string>> list() override { return folder_.list(); }
-  wal::Result<std::unique_ptr<wal::File>> openToRead(const std::string& name) override {
-    return folder_.openToRead(name);
-  }
-  wal::Result<std::unique_ptr<wal::File>> create(const std::string&) override { return refusal(); }
-  wal::Result<> rename(const std::string&, const std::string&) override { return refusal(); }
-  wal::Result<> remove(const std::string&) override { return refusal(); }
-  wal::Result<> sync() override { return {}; }
-  std::string pathOf(const std::string& name) const override { return folder_.pathOf(name); }
-
- private:
-  static std::unexpected<std::string> refusal() {
-    return std::unexpected<std::string>("An inspection changes nothing.");
-  }
-
-  wal::Folder& folder_;
-};
 
 // Returns the first error that a start would meet.
 wal::Result<> dryRunStart(wal::Folder& folder, machine::Machine& machine, Inspection& found) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "node/directory/read_only_folder.h"
 #include "node/limits.h"
 #include "node/words.h"
 #include "wal/format.h"
@@ -32,26 +33,13 @@ struct FoundFiles {
 };
 
 // The page cache would hide damage on the disk until the machine restarts.
-class UncachedFolder final : public wal::Folder {
+class UncachedFolder final : public ReadOnlyFolder {
  public:
-  explicit UncachedFolder(wal::Folder& folder) : folder_(folder) {}
+  using ReadOnlyFolder::ReadOnlyFolder;
 
-  wal::Result<std::vector<std::string>> list() override { return folder_.list(); }
   wal::Result<std::unique_ptr<wal::File>> openToRead(const std::string& name) override {
-    return folder_.openUncached(name);
+    return viewed().openUncached(name);
   }
-  wal::Result<std::unique_ptr<wal::File>> create(const std::string& name) override {
-    return folder_.create(name);
-  }
-  wal::Result<> rename(const std::string& from, const std::string& to) override {
-    return folder_.rename(from, to);
-  }
-  wal::Result<> remove(const std::string& name) override { return folder_.remove(name); }
-  wal::Result<> sync() override { return {}; }  // a look relies on nothing that it reads
-  std::string pathOf(const std::string& name) const override { return folder_.pathOf(name); }
-
- private:
-  wal::Folder& folder_;
 };
 
 std::unexpected<wal::Error> lostFile(const wal::Folder& folder, const std::string& name) {
