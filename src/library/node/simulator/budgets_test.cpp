@@ -63,7 +63,10 @@ TEST_F(FullInbox, ExpiredCallsDoNotPileUpAndAPendingOneIsResent) {
     stallAllLogs(250ms);
     FutureResult<std::string> pending;
     for (int i = 0; i < 30; ++i) {
-      if (i == 5) pending = member->call({.value = "v"}, 5s);
+      if (i == 5) {
+        pending = member->call({.value = "v"}, 5s);
+        timeline.run(1ms);  // in one batch, it would keep the next call and so the budget in use
+      }
       member->call({.value = std::string(600, 'x')}, 1ms);
       timeline.run(7ms);
     }
