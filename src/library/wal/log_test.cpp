@@ -374,7 +374,7 @@ std::string runWithFaults(std::uint64_t seed) {
   return "";
 }
 
-TEST(Log, NoCrashOrFailureLosesAnAcknowledgedWriteOrRefusesAStart) {
+TEST(Seeded, NoCrashOrFailureLosesAnAcknowledgedWriteOrRefusesAStart) {
   for (std::uint64_t seed = 0; seed < scaled(500); ++seed)
     ASSERT_EQ(runWithFaults(seed), "") << seed;
 }

@@ -252,7 +252,9 @@ class ReleasedVersion : public testing::TestWithParam<std::uint32_t> {
   }
 };
 
-TEST_P(ReleasedVersion, AgreesWithTheLatest) {
+using Seeded = ReleasedVersion;
+
+TEST_P(Seeded, AReleasedVersionAgreesWithTheLatest) {
   const std::uint64_t seeds = 5 + scaled(45);
   seeds_support::forEachSeed(seeds, [&](std::uint64_t seed) { compare(seed); });
   for (const auto& [what, count] : explained) std::cout << count << " times: " << what << '\n';
@@ -260,8 +262,7 @@ TEST_P(ReleasedVersion, AgreesWithTheLatest) {
   EXPECT_GT(agreed, 20 * seeds);
 }
 
-INSTANTIATE_TEST_SUITE_P(Store, ReleasedVersion,
-                         testing::Range<std::uint32_t>(1, latestVersion.value));
+INSTANTIATE_TEST_SUITE_P(Store, Seeded, testing::Range<std::uint32_t>(1, latestVersion.value));
 
 }  // namespace
 }  // namespace raft::redis::versions_agreement_test

@@ -100,7 +100,7 @@ TEST(Elements, ByPositionAgreeWithAVector) {
   }
 }
 
-TEST(Elements, ByKeyAgreeWithAMap) {
+TEST(Seeded, ElementsByKeyAgreeWithAMap) {
   seeds_support::forEachSeed(1, [&](std::uint64_t seed) {
     Random random = {.seed = seed};
     Elements elements;

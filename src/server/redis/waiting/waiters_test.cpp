@@ -230,7 +230,7 @@ class Crowd : public FakeMember {
   Random random_;
 };
 
-TEST(WaitingCrowd, NoElementIsLostOrDoubledOrLeftBesideAWaiter) {
+TEST(Seeded, NoElementIsLostOrDoubledOrLeftBesideAWaiter) {
   seeds_support::forEachSeed(50, [&](std::uint64_t seed) {
     Crowd crowd(seed);
     for (int step = 0; step < 300; ++step) crowd.step();
@@ -254,7 +254,7 @@ TEST(WaitingCrowd, NoElementIsLostOrDoubledOrLeftBesideAWaiter) {
   });
 }
 
-TEST(WaitingCrowd, OneKeyServesInTheOrderOfArrival) {
+TEST(Seeded, OneKeyServesInTheOrderOfArrival) {
   seeds_support::forEachSeed(50, [&](std::uint64_t seed) {
     Random random = {.seed = seed};
     FakeMember member;
