@@ -168,6 +168,13 @@ TEST_F(Sessions, SayWhetherAFailedCommandMayHappen) {
   EXPECT_EQ(talk("exec\r\n"), "-ERR EXEC without MULTI\r\n");
 }
 
+TEST_F(Sessions, EndIfNobodyKnowsWhichDatabaseIsSelected) {
+  failing("multi\r\nselect 1\r\nset a 1\r\nexec\r\n", false);
+  EXPECT_FALSE(session.isClosed());
+  failing("multi\r\nselect 1\r\nset a 1\r\nexec\r\n", true);
+  EXPECT_TRUE(session.isClosed());
+}
+
 TEST_F(Sessions, RunNoTransactionAfterAFailedWatch) {
   EXPECT_EQ(failing("watch a\r\n", false), "-CLUSTERDOWN Why.\r\n");
   EXPECT_THAT(talk("multi\r\nset a 1\r\nexec\r\n"), HasSubstr("-EXECABORT"));

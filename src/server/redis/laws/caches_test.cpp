@@ -1,5 +1,6 @@
 // A client's cache is right after any mix of commands, expiry and eviction, in each mode of CLIENT
 // TRACKING, also if that client writes. The cache here holds the whole key that a command has read.
+// Likewise, EXEC runs nothing once a watched key has changed.
 #include <algorithm>
 #include <array>
 #include <functional>
@@ -143,6 +144,33 @@ class CachingClient {
   Client client_;
 };
 
+// It watches one key until that has changed, and then another.
+class WatchingClient {
+ public:
+  WatchingClient(Member& member, std::uint64_t id) : member_(member), client_(member, id) {}
+
+  void check(Random& random) {
+    if (client_.isCutOff()) {
+      client_.reconnect();
+    } else if (!content_.empty()) {
+      if (content_ == contentOf(member_.data(), 0, key_)) return;
+      EXPECT_NE(client_.send(inTransaction({})).back(), "*0\r\n") << key_;
+    }
+    const Contents all = contentsOf(member_.data());
+    key_ = all.empty() ? "" : std::next(all.begin(), random.below(all.size()))->first.second;
+    const bool isWatched = client_.send({{"WATCH", key_}}) == Texts{"+OK\r\n"};
+    content_ = isWatched ? contentOf(member_.data(), 0, key_) : "";
+    if (content_.starts_with("stream")) content_.clear();  // as in Redis, WATCH ignores its groups
+    if (content_.empty()) client_.reconnect();
+  }
+
+ private:
+  Member& member_;
+  Client client_;
+  std::string key_ = {};
+  std::string content_ = {};  // empty while it watches nothing
+};
+
 void run(std::uint64_t seed, std::uint64_t& compared) {
   Random random = {.seed = seed};
   Moment now;
@@ -153,6 +181,7 @@ void run(std::uint64_t seed, std::uint64_t& compared) {
   Generator ofWriter(seed, now.clock, {.admits = runsInStore});
   Member member(now, "~a:* %R~b:* &* +@all db=0,1");
   Client writer(member, 9);
+  if (seed % 3 == 0) writer.send({{"CONFIG", "SET", "maxmemory-policy", "allkeys-lru"}});
   const auto write = [&] {
     if (writer.isCutOff()) writer.reconnect();
     const std::vector<Texts> words = wordsOf(ofWriter.draw(1, 3));
@@ -161,6 +190,7 @@ void run(std::uint64_t seed, std::uint64_t& compared) {
   const auto meanwhile = [&] { random.below(8) == 0 ? write() : void(); };
   std::array caches = {CachingClient(member, 1, random, meanwhile),
                        CachingClient(member, 3, random, meanwhile)};
+  std::array watchers = {WatchingClient(member, 5), WatchingClient(member, 6)};
   for (int step = 0; step < 200 && !testing::Test::HasFailure(); ++step) {
     now.advanceHarshly(random);
     member.enter(now);
@@ -171,6 +201,7 @@ void run(std::uint64_t seed, std::uint64_t& compared) {
     actor.call(commands, random.below(4) == 0, random.below(2) == 0);
     member.tidy();
     for (CachingClient& each : caches) compared += each.check();
+    for (WatchingClient& each : watchers) each.check(random);
     if (testing::Test::HasFailure()) ADD_FAILURE() << shown(wordsOf(commands));
   }
 }

@@ -130,8 +130,15 @@ Generator::Generator(std::uint64_t seed, const Millis& clock, Settings settings)
 Drawn Generator::draw() { return drawFrom(rows_); }
 
 std::vector<Drawn> Generator::draw(std::uint64_t least, std::uint64_t most) {
-  std::vector<Drawn> commands(least + random_.below(most - least + 1));
-  for (Drawn& each : commands) each = draw();
+  return drawFrom(rows_, least + random_.below(most - least + 1));
+}
+
+// Now and then a command comes twice, and so meets what it has just changed.
+std::vector<Drawn> Generator::drawFrom(const std::vector<const CommandSpec*>& rows,
+                                       std::uint64_t count) {
+  std::vector<Drawn> commands;
+  while (commands.size() < count)
+    commands.push_back(!commands.empty() && oneIn(5) ? commands.back() : drawFrom(rows));
   return commands;
 }
 
@@ -222,9 +229,8 @@ std::string Generator::drawScript(std::vector<Drawn>& calls) {
   if (!isPlain && oneIn(5)) script = scriptBeginnings.at(random_.below(scriptBeginnings.size()));
   // A loop lets collections grow.
   script += !isPlain && oneIn(10) ? "local r = {} for i = 1, 150 do " : "local r = {} do ";
-  calls.resize(1 + random_.below(5));
-  for (Drawn& call : calls) {
-    call = drawFrom(scriptRows_);
+  calls = drawFrom(scriptRows_, 1 + random_.below(5));
+  for (const Drawn& call : calls) {
     script += isPlain || !oneIn(5) ? "r[#r + 1] = redis.pcall(" : "r[#r + 1] = redis.call(";
     for (const std::string& word : call.words) script.append("'").append(word).append("',");
     script.back() = ')';

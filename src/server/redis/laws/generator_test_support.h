@@ -42,6 +42,7 @@ class Generator {
 
  private:
   Drawn drawFrom(const std::vector<const CommandSpec*>& rows);
+  std::vector<Drawn> drawFrom(const std::vector<const CommandSpec*>& rows, std::uint64_t count);
   void garble(Drawn& command);
   void addOperand(std::string_view kind, Drawn& command);
   std::string drawOperand(std::string_view kind);
