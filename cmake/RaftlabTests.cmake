@@ -101,9 +101,6 @@ function(raftlab_test_program program floor)
         ${program} PRIVATE RAFTLAB_SOURCE_DIR="." RAFTLAB_SCENARIOS_DIR="./scenarios")
       target_link_libraries(${program} PRIVATE raftlab_test_folder)
     endif()
-    if(source MATCHES "_hunt_test\\.cpp$")
-      target_link_libraries(${program} PRIVATE raftlab_hunt_test_support)
-    endif()
   endforeach()
   # Most of a test's compile time goes into headers, so all are compiled as one. That is why
   # each has a namespace of its own name.
@@ -127,25 +124,18 @@ function(raftlab_test_program program floor)
                                            PROCESSORS ${RAFTLAB_SLOTS_OF_A_CORE})
   # The long ones begin early, so that none runs alone at the end.
   set(long ${found})
-  list(FILTER long INCLUDE REGEX "/(Seeded|StoreHunt|Chaos)\\.")
+  list(FILTER long INCLUDE REGEX "/(Seeded|Chaos)\\.")
   if(long)
     set_tests_properties(${long} PROPERTIES COST 50)
   endif()
   if(test_THOROUGH)
     set_tests_properties(${found} PROPERTIES LABELS thorough)
-  elseif(CMAKE_BUILD_TYPE STREQUAL Sanitizers)
-    # These count what hundreds of seeds contain, which is the same in each build.
-    list(FILTER found INCLUDE REGEX "/Seeded\\.Runs.*Contain")
-    if(found)
-      set_tests_properties(${found} PROPERTIES LABELS thorough)
-    endif()
   endif()
 endfunction()
 
 # raftlab_floor_tests(<floor> LINKS <floor>... SUPPORT <source>... TESTS <source>...)
 #
 # Called by raftlab_floor(). Each TEST of a floor becomes a test <floor>/<Suite>.<Name> of ctest.
-# A source *_hunt_test.cpp also gets the hunter.
 function(raftlab_floor_tests name)
   cmake_parse_arguments(PARSE_ARGV 1 floor "" "" "LINKS;SUPPORT;TESTS")
   # The server's simulator starts no thread, and takes long to compile.
@@ -187,7 +177,7 @@ function(raftlab_floor_tests name)
   if(CMAKE_BUILD_TYPE STREQUAL Sanitizers)
     foreach(source IN LISTS floor_TESTS)
       file(RELATIVE_PATH path "${PROJECT_SOURCE_DIR}/src" "${source}")
-      if(NOT path MATCHES "${RAFTLAB_SANITIZED_IN_CI}" OR path MATCHES "_hunt_test\\.cpp$")
+      if(NOT path MATCHES "${RAFTLAB_SANITIZED_IN_CI}")
         list(REMOVE_ITEM floor_TESTS "${source}")
         list(APPEND thorough "${source}")
       endif()

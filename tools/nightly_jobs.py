@@ -18,7 +18,7 @@ PRESETS = ("release", "sanitizers", "threads")
 # This builds the programs that the searches run, and shows that they pass with the usual seeds.
 BUILD = ("./dev test --standard "
          "'^((node|simulator)/Seeded.NoRun|redis/Seeded.No|cli/command_line.Server$)'")
-STORE_TESTS = "Seeded.*:WaitingCrowd.*:SortedSets.FollowAModel*:Elements.ByKey*"
+STORE_TESTS = "Seeded.*:SortedSets.FollowAModel*"
 # The programs that take RAFTLAB_SEEDS, with their tests, and the seeds of about a minute.
 GENERATORS = (("node_test", "Seeded.NoRun*", 1000), ("simulator_test", "Seeded.NoRun*", 1000),
               ("redis_test", STORE_TESTS, 300))
