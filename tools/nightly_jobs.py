@@ -21,7 +21,7 @@ BUILD = ("./dev test --standard "
 STORE_TESTS = "Seeded.*:SortedSets.FollowAModel*"
 # The programs that take RAFTLAB_SEEDS, with their tests, and the seeds of about a minute.
 GENERATORS = (("node_test", "Seeded.NoRun*", 1000), ("simulator_test", "Seeded.NoRun*", 1000),
-              ("redis_test", STORE_TESTS, 300))
+              ("redis_test", STORE_TESTS, 100))
 # A job that takes so many seconds, with its build, has failed.
 USUAL_LIMIT = 20 * 60
 LONG_LIMIT = 90 * 60

@@ -19,6 +19,7 @@ Workloads drawWorkloads(World& world) {
                                   {"stream workload", streamWorkload},
                                   {"bulk workload", bulkWorkload},
                                   {"tracking workload", trackingWorkload},
+                                  {"field workload", fieldWorkload},
                                   {"table workload", tableWorkload},
                                   {"user workload", userWorkload}}) {
     if (world.swarm.has(row)) workloads.push_back(make(world));
@@ -33,8 +34,8 @@ Workloads drawCacheWorkloads(World& world) {
   workloads.push_back(cacheWorkload(world));
   workloads.push_back(queueWorkload(world));
   if (world.swarm.has("message workload")) workloads.push_back(messageWorkload(world));
-  for (const char* row :
-       {"stream workload", "bulk workload", "tracking workload", "table workload", "user workload"})
+  for (const char* row : {"stream workload", "bulk workload", "tracking workload", "field workload",
+                          "table workload", "user workload"})
     world.timeline.counters.erase(row);
   if (world.swarm.has("object workload")) workloads.push_back(objectWorkload(world));
   return workloads;

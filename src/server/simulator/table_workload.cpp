@@ -44,18 +44,6 @@ class WholeTable final : public Workload {
     }
   }
 
-  // The leader must free expired fields although nobody writes.
-  void judge() override {
-    world_.insist({{"HSETEX", "table:last", "PX", "50", "FIELDS", "1", "brief", ""},
-                   {"HSET", "table:last", "lasting", ""}});
-    world_.await([this] {
-      const redis::Store* store = world_.firstStore();
-      const redis::Item* last =
-          store != nullptr ? store->data().database(0).find("table:last") : nullptr;
-      return last != nullptr && !last->hasFieldDeadlines() ? "" : "an expired field stays";
-    });
-  }
-
  private:
   void call(Client& client) {
     if (const redis::Store* store = world_.firstStore()) clock_ = store->data().now();

@@ -33,6 +33,8 @@ std::unique_ptr<Workload> streamWorkload(World& world);
 std::unique_ptr<Workload> bulkWorkload(World& world);
 // Clients that cache counters, in each mode of CLIENT TRACKING, and writers of those.
 std::unique_ptr<Workload> trackingWorkload(World& world);
+// Writers and readers of hash fields with TTLs.
+std::unique_ptr<Workload> fieldWorkload(World& world);
 // Each command with keys, from the command table.
 std::unique_ptr<Workload> tableWorkload(World& world);
 // An admin who grants and revokes, and clients of that user. Its judge restarts all members.

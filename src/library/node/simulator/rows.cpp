@@ -63,7 +63,8 @@ const Row Rows::settings_[] = {
   {"stream workload",          {  0,   0,   0,   0,   0,  25,   0}},
   {"bulk workload",            {  0,   0,   0,   0,   0,  50,   0}},
   {"tracking workload",        {  0,   0,   0,   0,   0,  40,   0}},
-  {"table workload",           {  0,   0,   0,   0,   0,  40,   0}},
+  {"field workload",           {  0,   0,   0,   0,   0,  20,   0}},
+  {"table workload",           {  0,   0,   0,   0,   0,  25,   0}},
   {"user workload",            {  0,   0,   0,   0,   0,  50,   0}},
 };
 

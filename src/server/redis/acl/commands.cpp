@@ -257,7 +257,8 @@ constexpr auto aclRows = std::to_array<CommandSpec>({
      .summary = "Adds a user, or applies rules to one, at all members.",
      .syntax = "user "
                "(ON|OFF|NOPASS|RESETPASS|ALLKEYS|RESETKEYS|ALLCHANNELS|RESETCHANNELS|ALLCOMMANDS|"
-               "NOCOMMANDS|ALLDBS|RESETDBS|RESET|rule)...",
+               "NOCOMMANDS|ALLDBS|RESETDBS|RESET|CLEARSELECTORS|SANITIZE-PAYLOAD|"
+               "SKIP-SANITIZE-PAYLOAD|rule)...",
      .since = 5},
     {.name = "acl|deluser",
      .arity = -3,

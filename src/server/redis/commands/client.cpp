@@ -253,7 +253,7 @@ constexpr auto clientRows = std::to_array<CommandSpec>({
      .needs = {"admin slow dangerous connection"},
      .handler = clientList,
      .summary = "Describes this member's connections, and the named ones of the others.",
-     .syntax = "[TYPE (NORMAL|PUBSUB)|ID client...]"},
+     .syntax = "[TYPE (NORMAL|PUBSUB|MASTER|REPLICA|SLAVE)|ID client...]"},
     {.name = "client|kill",
      .arity = -3,
      .flags = CommandSpec::NoScript,
@@ -261,8 +261,9 @@ constexpr auto clientRows = std::to_array<CommandSpec>({
      .kind = CommandKind::KillClients,
      .handler = clientKill,
      .summary = "Closes connections by ID, ADDR or TYPE.",
-     .syntax = "address|(ID client|ADDR address|LADDR address|TYPE (NORMAL|PUBSUB)|USER "
-               "user|MAXAGE count) [SKIPME (YES|NO)]"},
+     .syntax =
+         "address|(ID client|ADDR address|LADDR address|"
+         "TYPE (NORMAL|PUBSUB|MASTER|REPLICA|SLAVE)|USER user|MAXAGE count) [SKIPME (YES|NO)]"},
     {.name = "client|unblock",
      .arity = -3,
      .flags = CommandSpec::NoScript,

@@ -150,11 +150,14 @@ class WatchingClient {
   WatchingClient(Member& member, std::uint64_t id) : member_(member), client_(member, id) {}
 
   void check(Random& random) {
-    if (client_.isCutOff()) {
+    // A time that is set back moves each deadline along, which is no change.
+    if (client_.isCutOff() || member_.now.setBack != 0) {
       client_.reconnect();
     } else if (!content_.empty()) {
-      if (content_ == contentOf(member_.data(), 0, key_)) return;
-      EXPECT_NE(client_.send(inTransaction({})).back(), "*0\r\n") << key_;
+      const std::string content = contentOf(member_.data(), 0, key_);
+      if (content == content_) return;
+      EXPECT_NE(client_.send(inTransaction({})).back(), "*0\r\n")
+          << "WATCH misses that " << key_ << " went from " << content_ << " to " << content;
     }
     const Contents all = contentsOf(member_.data());
     key_ = all.empty() ? "" : std::next(all.begin(), random.below(all.size()))->first.second;

@@ -43,8 +43,8 @@ const std::map<std::string_view, std::string_view> wordsByKind = {
     {"pattern", "* * a:* *[01] ?:s* [^a]* __key* max*"},
     {"place", "0 3 9 #1 #20"},
     {"policy",
-     "noeviction allkeys-lru allkeys-lru allkeys-random volatile-lru volatile-ttl "
-     "volatile-random"},
+     "noeviction allkeys-lru allkeys-lfu allkeys-lrm allkeys-random volatile-lru volatile-lfu "
+     "volatile-lrm volatile-ttl volatile-random"},
     {"prefix", "a: b: a:s"},
     {"rule", ">pw >pw <pw ~a:* %R~b:* %W~b:* &a:* +@all +@read -@write -set +xgroup|create db=0,1"},
     {"score", "-inf -inf +inf +inf 0 (1 2.25 (3"},

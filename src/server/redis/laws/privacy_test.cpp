@@ -43,7 +43,9 @@ bool isNoLogin(const CommandSpec& row) {
 // Up to store version 6, as in Redis, XREADGROUP changes a group with the right to read, and a
 // conditional write compares a value without it.
 bool needsTooFewRights(const Drawn& command) {
-  const auto compares = [](std::string_view option) { return option.starts_with("IF"); };
+  const auto compares = [](std::string_view it) {
+    return it == "IFEQ" || it == "IFNE" || it == "IFDEQ" || it == "IFDNE";
+  };
   return command.row->name == "xreadgroup" || command.row->name == "delifeq" ||
          std::ranges::any_of(command.options, compares) ||
          std::ranges::any_of(command.calls, needsTooFewRights);
@@ -92,6 +94,8 @@ class Trial {
     if (random_.below(4) != 0) return;
     worlds_[0].member.apply({"SET", "w:string0", "x"});
     worlds_[1].member.apply({"SET", "w:string0", "y"});
+    worlds_[0].member.apply({"HSET", "w:hash0", "f0", "x"});
+    worlds_[1].member.apply({"HSET", "w:hash0", "f0", "y"});
   }
 
   void actAsAnn() {
@@ -101,8 +105,12 @@ class Trial {
     if (words.size() > 1 && random_.below(2) == 0) words = inTransaction(words);
     if (worlds_[0].ann.session->transaction && random_.below(3) == 0) words.push_back({"EXEC"});
     const auto before = forbidden();
+    Texts& heard = worlds_[0].member.replica.heard;
+    heard.clear();
     EXPECT_EQ(worlds_[0].ann.send(words), worlds_[1].ann.send(words));
     EXPECT_EQ(forbidden(), before);
+    const auto isForeign = [](const std::string& each) { return each.contains("message b:"); };
+    EXPECT_FALSE(layout_.hasPrefixes && std::ranges::any_of(heard, isForeign));
     if (testing::Test::HasFailure()) ADD_FAILURE() << shown(words);
   }
 

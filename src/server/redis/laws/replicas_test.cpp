@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 #include <set>
+#include <variant>
 
 #include <gmock/gmock.h>
 
@@ -121,7 +122,17 @@ TEST(Seeded, EachReplicaGoesOnAlikeAndEachRowAndOptionSucceeds) {
   Forms missing;
   for (const CommandSpec* row : allRows()) addForms(*row, Syntax(row->syntax).options(), missing);
   std::erase_if(missing, [&](const std::string& form) { return succeeded.contains(form); });
-  EXPECT_THAT(missing, testing::IsEmpty()) << "Check the `syntax` of these rows.";
+  EXPECT_THAT(missing, testing::IsEmpty())
+      << "These never succeed. Check their rows' `syntax`: see laws/syntax_test_support.h.";
+}
+
+// Otherwise a command whose operands are all optional would be drawn only without them.
+TEST(Syntax, IsInEachRowThatTakesOperands) {
+  for (const CommandSpec* row : allRows()) {
+    const bool isContainer = std::holds_alternative<std::monostate>(row->handler);
+    if (isContainer || row->arity == (row->name.contains('|') ? 2 : 1)) continue;
+    EXPECT_NE(row->syntax, "") << row->name << " needs one: see laws/syntax_test_support.h.";
+  }
 }
 
 }  // namespace

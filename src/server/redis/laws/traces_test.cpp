@@ -1,6 +1,7 @@
 // A read changes nothing, and a refused or rolled-back command leaves no trace. No command passes a
 // limit by more than docs/server/configuration.md says.
 #include <algorithm>
+#include <array>
 #include <map>
 
 #include <gmock/gmock.h>
@@ -14,7 +15,13 @@
 namespace raft::redis::laws::traces_test {
 namespace {
 
+using keyspace_support::savedBytes;
 using Counts = std::map<std::string, int>;
+
+// Each of these limits must roll requests back, and its error has these words.
+constexpr auto wordsOfLimits =
+    std::to_array<const char*>({"--script-instructions", "--script-memory", "--max-request",
+                                "--max-reply", "far beyond", "does not support in scripts"});
 
 std::vector<const CommandSpec*> rowsOf(const RequestReader& request) {
   std::vector<const CommandSpec*> rows;
@@ -49,8 +56,9 @@ bool isOfWorker(const CommandSpec* row) {
 
 // Up to store version 6, these take memory without a limit: a field's deadline, and a longer name.
 bool ignoresTheLimit(const CommandSpec* row) {
-  return row->has(CommandSpec::Write) && !row->has(CommandSpec::DenyOom) &&
-         (groupOf(*row) == "hash" || row->name.starts_with("rename"));
+  return std::ranges::contains(
+      keyspace_support::partsOf("hexpire hpexpire hexpireat hpexpireat hgetex rename renamenx"),
+      row->name);
 }
 
 std::uint64_t mostMemoryAfter(const RequestReader& request, std::uint64_t limit, bool isFull) {
@@ -67,7 +75,7 @@ std::uint64_t mostMemoryAfter(const RequestReader& request, std::uint64_t limit,
 class Spared {
  public:
   Spared(Member& member, Counts& counts) : member_(member), counts_(counts) {
-    own_.load(keyspace_support::savedBytes(member.replica.store));
+    own_.load(savedBytes(member.replica.store));
     member.logsReads = true;
     member.onEntry = std::bind_front(&Spared::follow, this);
   }
@@ -77,7 +85,7 @@ class Spared {
     const std::string bytes = entry.request;
     const std::optional<RequestReader> request = RequestReader::open(bytes);
     const std::string why = request ? whyHarmless(*request, answer) : "";
-    ++counts_[why];
+    count(why, answer);
     const Dataset& before = own_.store.data();
     const std::uint64_t counted = before.countedBytes(entry.context.version);
     const std::uint64_t limit = request ? memoryLimitOf(before, request->header().limits) : 0;
@@ -87,12 +95,23 @@ class Spared {
     EXPECT_EQ(own_.apply(entry), why.empty() ? answer : "");
     EXPECT_EQ(std::exchange(own_.heard, {}), std::exchange(member_.replica.heard, {})) << why;
     EXPECT_EQ(summaryOf(own_.store), summaryOf(member_.replica.store)) << why << answer;
+    // The digest ignores the order of a collection's elements.
+    if (why == "rolled back") {
+      EXPECT_EQ(hashOf(savedBytes(own_.store)), hashOf(savedBytes(member_.replica.store)));
+    }
     if (!request) return;
     checkSizes(request->header(), answer);
     // A cache may take more while a command runs, and tidy() ends only once it is within the limit.
     if (evicts) return;
     EXPECT_LE(member_.data().countedBytes(entry.context.version),
               std::max(counted, mostMemoryAfter(*request, limit, isFull)));
+  }
+
+  void count(const std::string& why, std::string_view answer) {
+    ++counts_[why];
+    counts_["evicted"] += int(std::ranges::count(member_.replica.heard, "evicted  "));
+    if (why != "rolled back") return;
+    for (const char* limit : wordsOfLimits) counts_[limit] += int(answer.contains(limit));
   }
 
   static void checkSizes(const RequestHeader& header, std::string_view answer) {
@@ -134,6 +153,7 @@ void run(std::uint64_t seed, Counts& counts) {
   Spared spared(member, counts);
   Client admin(member, 1);
   Client ann(member, 2, {Client::ann});
+  if (seed % 4 == 0) admin.send({{"CONFIG", "SET", "maxmemory-policy", "allkeys-random"}});
   for (int step = 0; step < 300 && !testing::Test::HasFailure(); ++step) {
     now.advanceHarshly(random);
     member.enter(now);
@@ -154,6 +174,9 @@ TEST(Seeded, NoReadRefusalOrRollbackLeavesATraceAndNoCommandPassesALimit) {
   if (HasFailure() || !seeds_support::areSeedsUsual()) return;
   for (const char* why : {"read", "refused", "aborted", "rolled back"})
     EXPECT_GT(counts[why], scaled(100)) << why;
+  if (scaled(100) < 100) return;
+  EXPECT_GT(counts["evicted"], 100);
+  for (const char* limit : wordsOfLimits) EXPECT_GT(counts[limit], 20) << limit;
 }
 
 }  // namespace
