@@ -44,6 +44,8 @@ class WholeTable final : public Workload {
     }
   }
 
+  void judge() override {}
+
  private:
   void call(Client& client) {
     if (const redis::Store* store = world_.firstStore()) clock_ = store->data().now();
