@@ -15,7 +15,9 @@ namespace {
 // One way to send the commands, at a member of its own.
 struct Way {
   Way(const Moment& now, const std::vector<Texts>& greeting)
-      : member(now, "~a:* %R~b:* &* +@all db=0,1"), client(member, 1, greeting) {}
+      : member(now, "~a:* %R~b:* &* +@all db=0,1"), client(member, 1, greeting) {
+    member.useAllDatabases();
+  }
 
   void enter(const Moment& now) {
     member.enter(now);

@@ -47,9 +47,10 @@ void Moment::advanceHarshly(Random& random) {
     case 0: limits.scriptInstructions = 1 + random.below(4000); break;
     case 1: limits.scriptBytes = 1 + random.below(30'000); break;
     case 2: limits.replyBytes = 1 + random.below(2000); break;
-    case 3: limits.requestBytes = 300 + random.below(1000); break;
-    case 4:
+    case 3:
+    case 4: limits.requestBytes = 300 + random.below(1000); break;
     case 5:
+    case 6:
       limits.requestBytes = 1000;
       limits.memoryBytes = 1 + random.below(random.below(2) == 0 ? 1000 : 15'000);
       break;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <deque>
 #include <set>
-#include <variant>
 
 #include <gmock/gmock.h>
 
@@ -126,11 +125,15 @@ TEST(Seeded, EachReplicaGoesOnAlikeAndEachRowAndOptionSucceeds) {
       << "These never succeed. Check their rows' `syntax`: see laws/syntax_test_support.h.";
 }
 
-// Otherwise a command whose operands are all optional would be drawn only without them.
+// Otherwise a command whose operands are all optional would be drawn only without them. QUIT
+// ignores any.
 TEST(Syntax, IsInEachRowThatTakesOperands) {
   for (const CommandSpec* row : allRows()) {
-    const bool isContainer = std::holds_alternative<std::monostate>(row->handler);
-    if (isContainer || row->arity == (row->name.contains('|') ? 2 : 1)) continue;
+    const std::string prefix = std::string(row->name) + '|';
+    const auto isSubcommand = [&](const CommandSpec* it) { return it->name.starts_with(prefix); };
+    if (row->arity == (row->name.contains('|') ? 2 : 1) || row->name == "quit" ||
+        std::ranges::any_of(allRows(), isSubcommand))
+      continue;
     EXPECT_NE(row->syntax, "") << row->name << " needs one: see laws/syntax_test_support.h.";
   }
 }
