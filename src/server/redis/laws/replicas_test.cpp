@@ -2,6 +2,7 @@
 // runs draw every row of the table, and so they also tell which have never succeeded.
 #include <algorithm>
 #include <deque>
+#include <format>
 #include <set>
 
 #include <gmock/gmock.h>
@@ -74,7 +75,6 @@ bool isFailure(const std::string& reply) {
 void act(Client& client, Generator& generator, Random& random, Forms& succeeded) {
   const bool isRestricted = client.session->subscriber.isRestricted();
   if (client.isCutOff() || random.below(isRestricted ? 3 : 60) == 0) client.reconnect();
-  if (client.session->transaction && random.below(4) == 0) client.send({{"EXEC"}});
   const std::vector<Drawn> commands = generator.draw(1, random.below(4) == 0 ? 8 : 1);
   const std::vector<Texts> words = wordsOf(commands);
   const bool isAlone = commands.size() == 1;
@@ -99,6 +99,8 @@ void run(std::uint64_t seed, Forms& succeeded) {
   Moment now;
   if (seed % 4 == 0) now.version = std::uint32_t(1 + random.below(latestVersion.value));
   Generator generator(seed, now.clock, {});
+  const auto isNeverQueued = [](const CommandSpec& it) { return it.hasTrait(trait::neverQueued); };
+  Generator ofEndings(seed, now.clock, {.admits = isNeverQueued});
   Member leader(now);
   Follower follower(leader);
   std::deque<Client> clients;
@@ -109,7 +111,9 @@ void run(std::uint64_t seed, Forms& succeeded) {
     if (now.version < latestVersion && random.below(150) == 0) now.version = now.version + 1;
     leader.enter(now);
     if (random.below(10) == 0) leader.tidy();
-    act(clients[random.below(4) == 0 ? 1 + random.below(2) : 0], generator, random, succeeded);
+    Client& client = clients[random.below(4) == 0 ? 1 + random.below(2) : 0];
+    const bool mayEnd = client.session->transaction && random.below(2) == 0;
+    act(client, mayEnd ? ofEndings : generator, random, succeeded);
     follower.compare(random);
   }
 }
@@ -120,7 +124,13 @@ TEST(Seeded, EachReplicaGoesOnAlikeAndEachRowAndOptionSucceeds) {
   if (HasFailure() || !seeds_support::areSeedsUsual() || scaled(100) < 100) return;
   Forms missing;
   for (const CommandSpec* row : allRows()) addForms(*row, Syntax(row->syntax).options(), missing);
-  std::erase_if(missing, [&](const std::string& form) { return succeeded.contains(form); });
+  // A new row changes all draws, so another's rare option may need some more seeds.
+  for (std::uint64_t seed = scaled(200) + 1; !HasFailure(); ++seed) {
+    std::erase_if(missing, [&](const std::string& form) { return succeeded.contains(form); });
+    if (missing.empty() || seed > scaled(600)) break;
+    SCOPED_TRACE(std::format("Repeat it with RAFTLAB_SEEDS={0}..{0}", seed));
+    run(seed, succeeded);
+  }
   EXPECT_THAT(missing, testing::IsEmpty())
       << "These never succeed. Check their rows' `syntax`: see laws/syntax_test_support.h.";
 }
