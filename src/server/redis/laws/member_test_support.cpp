@@ -16,18 +16,28 @@ Texts textsOf(std::string_view line) {
   return {words.begin(), words.end()};
 }
 
-std::string_view takeValue(std::string_view& bytes) {
-  const std::string_view all = bytes;
+// Returns false if the bytes end within the value.
+bool skipValue(std::string_view& bytes) {
   const std::size_t end = bytes.find("\r\n");
-  RAFT_ASSERT(end != std::string_view::npos, "A reply is whole.");
+  if (end == std::string_view::npos) return false;
   const char type = bytes[0];
   const std::int64_t size = parseInteger(bytes.substr(1, end - 1)).value_or(-1);
   bytes.remove_prefix(end + 2);
   if ((type == '$' || type == '=') && size >= 0) bytes = bytes.substr(size + 2);
-  if (std::string_view("*~>%").contains(type)) {
-    for (std::int64_t left = type == '%' ? 2 * size : size; left > 0; --left) takeValue(bytes);
+  if (!std::string_view("*~>%").contains(type)) return true;
+  for (std::int64_t left = type == '%' ? 2 * size : size; left > 0; --left) {
+    if (!skipValue(bytes)) return false;
   }
-  return all.substr(0, all.size() - bytes.size());
+  return true;
+}
+
+// A session may close within the reply to EXEC.
+Texts valuesIn(std::string_view bytes, bool isClosed) {
+  Texts values;
+  for (std::string_view rest = bytes; skipValue(rest); bytes = rest)
+    values.emplace_back(bytes.substr(0, bytes.size() - rest.size()));
+  RAFT_ASSERT(bytes.empty() || isClosed, "A reply is whole.");
+  return values;
 }
 
 }  // namespace
@@ -234,19 +244,16 @@ Texts Client::send(const std::vector<Texts>& commands) {
     RAFT_ASSERT(round < 1000, "A session gets to the end of its commands.");
     std::string out;
     if (const auto request = session->processInput(out)) session->complete(answer(*request), out);
-    for (std::string& value : valuesIn(session->subscriber.outbox.take(out, SIZE_MAX)))
+    const std::string arrived(session->subscriber.outbox.take(out, SIZE_MAX));
+    for (std::string& value : valuesIn(arrived, session->isClosed()))
       onValue(values.emplace_back(std::move(value)));
   }
   return values;
 }
 
-Texts valuesIn(std::string_view bytes) {
-  Texts values;
-  while (!bytes.empty()) values.emplace_back(takeValue(bytes));
-  return values;
+Texts elementsOf(std::string_view value) {
+  return valuesIn(value.substr(value.find('\n') + 1), false);
 }
-
-Texts elementsOf(std::string_view value) { return valuesIn(value.substr(value.find('\n') + 1)); }
 
 std::vector<Texts> wordsOf(const std::vector<Drawn>& commands) {
   std::vector<Texts> all;

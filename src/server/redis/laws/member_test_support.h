@@ -123,8 +123,7 @@ class Client {
 };
 
 inline bool isPush(std::string_view value) { return value.starts_with('>'); }
-// The values of RESP in these bytes, and those within an array or a push.
-Texts valuesIn(std::string_view bytes);
+// The values within an array or a push.
 Texts elementsOf(std::string_view value);
 
 std::vector<Texts> wordsOf(const std::vector<Drawn>& commands);
