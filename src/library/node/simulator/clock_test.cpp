@@ -151,6 +151,21 @@ TEST_F(Clocks, SetTimeLastsDespiteCommandsInFlightAndARestart) {
   EXPECT_EQ(countOf(TimeAhead), 0);
 }
 
+TEST_F(Clocks, ALeaderThatHasNotAppliedSetTimeSinceItsStartDoesNotStampTheOldTime) {
+  putTimeAhead();
+  for (SimulatedMember& member : cluster.members) ASSERT_TRUE(cluster.await(member.snapshot(5s)));
+  ASSERT_TRUE(cluster.await(leader().setTime(5s)));
+  timeline.run(100ms);
+  for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
+  for (SimulatedMember& member : cluster.members) {
+    ASSERT_TRUE(member.start());
+    member.stall(Worker::Machine, 3s);
+    member.call({.kind = ClientRequest::Kind::Append}, 10s);
+  }
+  timeline.run(4s);
+  EXPECT_TRUE(isNear(0s));
+}
+
 TEST_F(Clocks, AMemberThatMissedSetTimeDoesNotBringTheOldTimeBack) {
   putTimeAhead();
   SimulatedMember& away = follower();
