@@ -50,7 +50,10 @@ void Handover::abandonLostTransfer(Time now) {
   Leader* leader = node_.server.as<Leader>();
   if (leader == nullptr) return;
   std::optional<Transfer>& transfer = leader->beyond.transfer;
-  if (transfer && node_.links.to(transfer->to) == 0) transfer->deadline = now;
+  if (!transfer || node_.links.to(transfer->to) != 0) return;
+  transfer->deadline = now;
+  // If it returns before that heartbeat and stood, it would lose to the commands that follow.
+  transfer->told = true;
 }
 
 // Only the priority outlasts a connection, since the member may have restarted.
