@@ -5,6 +5,7 @@
 #include <array>
 #include <functional>
 #include <map>
+#include <utility>
 
 #include <gmock/gmock.h>
 
@@ -36,8 +37,9 @@ void addKeys(const Drawn& command, CommandSpec::Flag flag, Texts& keys) {
 class CachingClient {
  public:
   // `meanwhile` runs before and after the store answers a request.
-  CachingClient(Member& member, std::uint64_t id, Random& random, const auto& meanwhile)
+  CachingClient(Member& member, std::uint64_t id, Random& random, std::function<void()> meanwhile)
       : member_(member),
+        meanwhile_(std::move(meanwhile)),
         mode_(modes.at(random.below(modes.size()))),
         isNoLoop_(random.below(3) == 0),
         isRedirected_(random.below(3) == 0),
@@ -45,11 +47,11 @@ class CachingClient {
         database_(DatabaseIndex(random.below(2))),
         listener_(member, id + 1, {login(), {"SUBSCRIBE", "__redis__:invalidate"}}),
         client_(member, id, greeting(id + 1)) {
-    client_.answer = [=, this](const PendingRequest& request) {
-      meanwhile();
+    client_.answer = [this, id](const PendingRequest& request) {
+      meanwhile_();
       before_ = contentsOf(member_.data());
       std::string answer = member_.answer(request, id);
-      meanwhile();
+      meanwhile_();
       return answer;
     };
     client_.onValue = [this](const std::string& value) {
@@ -132,6 +134,7 @@ class CachingClient {
   }
 
   Member& member_;
+  std::function<void()> meanwhile_;
   const std::string_view mode_;
   const bool isNoLoop_;
   const bool isRedirected_;
@@ -160,7 +163,7 @@ class WatchingClient {
           << "WATCH misses that " << key_ << " went from " << content_ << " to " << content;
     }
     const Contents all = contentsOf(member_.data());
-    key_ = all.empty() ? "" : std::next(all.begin(), random.below(all.size()))->first.second;
+    if (!all.empty()) key_ = std::next(all.begin(), int(random.below(all.size())))->first.second;
     const bool isWatched = client_.send({{"WATCH", key_}}) == Texts{"+OK\r\n"};
     content_ = isWatched ? contentOf(member_.data(), 0, key_) : "";
     if (content_.starts_with("stream")) content_.clear();  // as in Redis, WATCH ignores its groups

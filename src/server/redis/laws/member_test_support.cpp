@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <format>
+#include <memory>
 
 #include "raft/assert.h"
 #include "redis/eviction.h"
@@ -223,7 +224,8 @@ Client::Client(Member& member, std::uint64_t id, std::vector<Texts> greeting)
 }
 
 void Client::reconnect() {
-  session.emplace(member_.service, id_, std::format("host:{}", id_));
+  session.reset();  // first, since the new one has its id
+  session = std::make_unique<RespSession>(member_.service, id_, std::format("host:{}", id_));
   send(greeting_);
 }
 

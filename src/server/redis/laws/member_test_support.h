@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -110,7 +111,7 @@ class Client {
   void reconnect();
   bool isCutOff() const;
 
-  std::optional<RespSession> session = {};
+  std::unique_ptr<RespSession> session = {};
   // Stands for the member's store, so that a law can let things happen while a request is pending.
   std::function<std::string(const PendingRequest&)> answer;
   // Gets each of the values that send() returns, as it arrives.
