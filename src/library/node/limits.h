@@ -83,6 +83,7 @@ constexpr Duration maxPromise = std::chrono::seconds(10);
 constexpr int nearFactor = 2;
 constexpr Duration nearMargin = std::chrono::milliseconds(5);
 constexpr Duration assumedRoundTrip = std::chrono::milliseconds(15);  // until it is measured
+constexpr int slowerDiskDivisor = 10;    // syncs are alike up to this part of the election timeout
 constexpr int timeoutsUntilSteady = 5;   // of good health, before a member's priority counts
 constexpr int maxHandoverDoublings = 6;  // of the pause between two handovers to one member
 

@@ -39,6 +39,11 @@ std::optional<Duration> ElectionTiming::lastRoundTripTo(ServerId peer) const {
   return found->second.roundTrips.transform(&RecentTimes::least);
 }
 
+Duration ElectionTiming::syncTimeOf(ServerId peer) const {
+  const auto found = peers_.find(peer);
+  return found == peers_.end() ? Duration() : found->second.syncTime.value_or(Duration());
+}
+
 // Some answers to a leader wait for a write, so the leader must hear at once that one takes long.
 void ElectionTiming::tick(Time now, Duration syncTime) {
   const Duration writing = server_.writing.empty() ? Duration() : now - server_.writing[0].asked;

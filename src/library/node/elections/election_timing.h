@@ -36,6 +36,8 @@ class ElectionTiming {
   std::optional<Duration> roundTripTo(ServerId peer) const;
   // The same, also from an earlier connection.
   std::optional<Duration> lastRoundTripTo(ServerId peer) const;
+  // As that peer has reported it; 0 before its first report.
+  Duration syncTimeOf(ServerId peer) const;
 
  private:
   struct Peer {

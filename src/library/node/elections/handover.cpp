@@ -52,7 +52,8 @@ void Handover::abandonLostTransfer(Time now) {
   std::optional<Transfer>& transfer = leader->beyond.transfer;
   if (!transfer || node_.links.to(transfer->to) != 0) return;
   transfer->deadline = now;
-  // If it returns before that heartbeat and stood, it would lose to the commands that follow.
+  // The successor may return before the transfer ends. The leader must not tell it to stand then:
+  // the leader soon takes commands again, and the successor's log would be too short to win.
   transfer->told = true;
 }
 
@@ -102,12 +103,20 @@ bool Handover::isReady(ServerId voter) const {
          node_.host.now() - progress.beyond.heardAt < server_.settings.electionTimeoutMin;
 }
 
-// The nearest of those with the highest priority.
+// A candidate whose disk is much slower than the others' may lose its election.
+ServerSet Handover::withQuickDisks(const ServerSet& voters) const {
+  Duration least = maxClockTime;
+  for (const ServerId id : voters) least = std::min(least, timing_.syncTimeOf(id));
+  const Duration margin = node_.settings.electionTimeout / slowerDiskDivisor;
+  return those(voters, [&](ServerId id) { return timing_.syncTimeOf(id) <= least + margin; });
+}
+
+// The nearest of those with the highest priority and a quick disk.
 ServerSet Handover::bestPlaced(const ServerSet& voters) const {
   std::uint32_t highest = 0;
   for (const ServerId id : voters) highest = std::max(highest, candidacyOf(id).priority);
-  const ServerSet preferred =
-      those(voters, [&](ServerId id) { return candidacyOf(id).priority == highest; });
+  const ServerSet preferred = withQuickDisks(
+      those(voters, [&](ServerId id) { return candidacyOf(id).priority == highest; }));
   const auto distance = [&](ServerId id) {
     return timing_.lastRoundTripTo(id).value_or(assumedRoundTrip);
   };

@@ -58,6 +58,7 @@ class Handover {
   ServerSet candidates() const;
   bool isLeaving(ServerId member) const;
   bool isReady(ServerId voter) const;
+  ServerSet withQuickDisks(const ServerSet& voters) const;
   ServerSet bestPlaced(const ServerSet& voters) const;
   std::optional<ServerId> bestOf(const ServerSet& voters) const;
   std::optional<ServerId> takePreferred(Time now);

@@ -1,6 +1,7 @@
 // The end of a member: when it is asked to stop, or cannot continue.
 #include "node/limits.h"
 #include "node/running/running_node.h"
+#include "raft/quorum.h"
 
 namespace raft::node {
 
@@ -13,13 +14,18 @@ void RunningNode::stop() {
 
 // A stopping leader transfers its leadership, or the cluster would have none for an election
 // timeout (thesis §3.10). It stays until it hears of its successor, which may need its vote.
-// A candidate stays for its election, since the others may have given it their votes.
+// A candidate stays for its election, since the others may have given it their votes. Any member
+// stays for its clients' calls while a leader exists or can be elected.
 void RunningNode::continueShutdown() {
   const bool hasCalls = calls_.hasClients();
   const bool hasSuccessor = server_.isLeader() && elections_.handover.successor();
   const bool awaitsLeader = reporter_.awaitsSuccessor() || server_.is<Candidate>();
   if (hasSuccessor && !elections_.handover.awaitsBetterSuccessor()) inbox_.transferLeadership(0);
-  const bool isDone = !hasSuccessor && !awaitsLeader && !(hasCalls && forwarder_.route().exists());
+  const ServerSet ownVote =
+      server_.configuration.isVoter(server_.id) ? ServerSet{server_.id} : ServerSet();
+  const bool mayHaveLeader = forwarder_.route().exists() ||
+                             isMajority(links_.answering() | ownVote, server_.configuration);
+  const bool isDone = !hasSuccessor && !awaitsLeader && !(hasCalls && mayHaveLeader);
   if (isDone || host_.now() >= stopAt_) close({Error::Code::Stopped});
 }
 

@@ -57,6 +57,7 @@ class CalmRun {
   }
 
   void found() {
+    const auto isSlow = [](const SimulatedMember& it) { return it.syncTime != Duration(); };
     for (SimulatedMember& member : cluster_.members) {
       voters_.push_back(&member);
       // Each save ends before the next is due, or the member would fall behind by itself.
@@ -64,8 +65,9 @@ class CalmRun {
           50 * (((20 * member.jobTime) + (4 * member.syncTime)) / 1ms);
       // The disk has room for all that the member needs, but not for the log of several seconds.
       // A history needs more, and so does the transfer of a store that syncs. Without a reserve, a
-      // member does not watch its disk.
-      if (swarm_.has("reserve") && !swarm_.has("history") && !swarm_.has("stores on disk"))
+      // member does not watch its disk. A leader does keep its log for a voter with slow syncs.
+      if (swarm_.has("reserve") && !swarm_.has("history") && !swarm_.has("stores on disk") &&
+          std::ranges::none_of(cluster_.members, isSlow))
         member.folder.setCapacity(200'000);
       start(member);
     }

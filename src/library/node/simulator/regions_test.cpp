@@ -85,6 +85,55 @@ TEST_F(Regions, ANearMemberThatHasNotAppliedItsLogIsNoSuccessor) {
   EXPECT_EQ(&leader(), &third);
 }
 
+TEST_F(Regions, ANearMemberWithASlowDiskIsNoSuccessor) {
+  cluster.network.distance[third.number()] = 8ms;
+  ASSERT_TRUE(cluster.await(first.transfer(first.lastId(), 5s)));
+  second.syncTime = 60ms;
+  for (int i = 0; i < 10; ++i) ASSERT_TRUE(write(second));
+  timeline.run(1s);
+  stop(first);
+  EXPECT_EQ(&leader(), &third);
+}
+
+TEST_F(Regions, EquallySlowDisksKeepTheLeadNear) {
+  for (SimulatedMember& member : cluster.members) member.syncTime = 20ms;
+  moveThirdAway();
+  for (int i = 0; i < 10; ++i) ASSERT_TRUE(write(second));
+  timeline.run(1s);
+  stop(first);
+  EXPECT_EQ(&leader(), &second);
+}
+
+TEST_F(Regions, ASuccessorThatRestartsWithinAHeartbeatDoesNotStand) {
+  ASSERT_TRUE(cluster.await(first.transfer(first.lastId(), 5s)));
+  const Term term = first.status().term;
+  for (int i = 0; i < 5; ++i) {
+    third.stall(Worker::Log, 200ms);
+    ASSERT_TRUE(write(first));
+    first.transfer(third.lastId(), 100ms);
+    timeline.run(1ms);
+    third.crash(Crash::Kill);
+    timeline.run(2ms);
+    ASSERT_TRUE(third.start());
+    timeline.run(2s);
+  }
+  EXPECT_EQ(first.status().term, term);
+}
+
+TEST_F(Regions, AFollowerThatStopsDuringAHandoverAnswersItsCall) {
+  for (Duration delay = 0ms; delay < 10ms; delay += 500us) {
+    ASSERT_TRUE(cluster.await(first.transfer(first.lastId(), 5s)));
+    ASSERT_TRUE(write(second));
+    first.transfer(third.lastId(), 5s);
+    const auto answer = second.call({.key = 1, .value = "x"}, 5s);
+    timeline.run(delay);
+    stop(second);
+    EXPECT_TRUE(cluster.await(answer)) << delay / 1us;
+    ASSERT_TRUE(second.start());
+    timeline.run(1s);
+  }
+}
+
 TEST_F(Regions, ThePreferredMemberLeadsWithinTenTimeoutsAndNoCallFails) {
   for (int i = 0; i < 5; ++i) {
     prefer(third);
