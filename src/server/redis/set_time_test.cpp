@@ -42,6 +42,18 @@ TEST_F(SetTime, AKeyThatHasExpiredDoesNotReturn) {
   EXPECT_EQ(say({"DBSIZE"}), ":1\r\n");
 }
 
+TEST_F(SetTime, AWatchOutlastsItFromVersion6On) {
+  for (const auto& [version, replies] : {std::pair(5U, "*-1\r\n"), {6U, "*1\r\n+OK\r\n"}}) {
+    server.version = version;
+    say({"SET", "lock", "x", "PX", "1000"});
+    say({"WATCH", "lock"});
+    setTime(server.clock, server.clock - 5000);
+    say({"MULTI"});
+    say({"SET", "lock", "y"});
+    EXPECT_EQ(say({"EXEC"}), replies) << version;
+  }
+}
+
 TEST_F(SetTime, ARestoreOfAnEarlierBackupChangesNothing) {
   say({"SET", "lock", "x", "PX", "10"});
   const std::uint64_t digest = server.store.digest();

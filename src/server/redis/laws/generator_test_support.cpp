@@ -75,6 +75,8 @@ constexpr auto scriptEndings = std::to_array<std::string_view>({
     "return {cmsgpack.unpack(cmsgpack.pack(r)), cjson.decode('{\"a\":[1,null]}').a}",
     "table.sort(ARGV) return table.concat(ARGV, ','):gsub('%w+', string.upper):match('[^,]*')",
     "return {redis.acl_check_cmd('get', 'b:string0'), redis.sha1hex(''), bit.tohex(255)}",
+    "for i = 1, 30 do redis.call('rpush', KEYS[1] .. '+', ('x'):rep(250)) end",
+    "return redis.call('set', KEYS[1] .. '+', ('x'):rep(1500))",
     // More keys expire at once than the next request frees.
     "for i = 1, 1100 do redis.call('set', KEYS[1] .. i, 1, 'px', 1) end",
 });

@@ -24,7 +24,10 @@ bool skipValue(std::string_view& bytes) {
   const char type = bytes[0];
   const std::int64_t size = parseInteger(bytes.substr(1, end - 1)).value_or(-1);
   bytes.remove_prefix(end + 2);
-  if ((type == '$' || type == '=') && size >= 0) bytes = bytes.substr(size + 2);
+  if ((type == '$' || type == '=') && size >= 0) {
+    if (std::ssize(bytes) < size + 2) return false;
+    bytes.remove_prefix(size + 2);
+  }
   if (!std::string_view("*~>%").contains(type)) return true;
   for (std::int64_t left = type == '%' ? 2 * size : size; left > 0; --left) {
     if (!skipValue(bytes)) return false;
@@ -54,15 +57,17 @@ void Moment::advanceHarshly(Random& random) {
   advance(random);
   limits = Moment().limits;
   isDiskFull = version >= 3 && random.below(40) == 0;
-  switch (random.below(14)) {
+  switch (random.below(15)) {
     case 0: limits.scriptInstructions = 1 + random.below(4000); break;
     case 1: limits.scriptBytes = 1 + random.below(30'000); break;
     case 2: limits.replyBytes = 1 + random.below(2000); break;
     case 3:
-    case 4: limits.requestBytes = 300 + random.below(1000); break;
-    case 5:
+    case 4:
+    case 5: limits.requestBytes = 300 + random.below(1000); break;
     case 6:
-      limits.requestBytes = 1000;
+    case 7:
+    case 8:
+      limits.requestBytes = 600;
       limits.memoryBytes = 1 + random.below(random.below(2) == 0 ? 1000 : 15'000);
       break;
     default: break;

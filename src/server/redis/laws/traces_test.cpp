@@ -176,7 +176,7 @@ TEST(Seeded, NoReadRefusalOrRollbackLeavesATraceAndNoCommandPassesALimit) {
     EXPECT_GT(counts[why], scaled(100)) << why;
   if (scaled(100) < 100) return;
   EXPECT_GT(counts["evicted"], 100);
-  for (const char* limit : wordsOfLimits) EXPECT_GT(counts[limit], 3) << limit;
+  for (const char* limit : wordsOfLimits) EXPECT_GT(counts[limit], 20) << limit;
 }
 
 }  // namespace
