@@ -28,7 +28,7 @@
 namespace raft::redis {
 
 // The highest version that this program knows.
-constexpr MachineVersion latestVersion = 6;
+constexpr MachineVersion latestVersion = 7;
 constexpr MachineVersion firstEvictingVersion = 4;
 constexpr MachineVersion firstVersionWithUsers = 5;
 constexpr MachineVersion firstVersionWithAnyName = 6;  // see commands/absent.h
