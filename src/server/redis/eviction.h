@@ -9,10 +9,6 @@
 
 namespace raft::redis {
 
-// Revisions from this one on compare across databases. Lower ones come from an import, or from a
-// version before 5, where each database counted for itself. This is stored data.
-constexpr std::uint64_t firstSharedRevision = std::uint64_t{1} << 48;
-
 // The cluster's `maxmemory`, or else the limit of the request's member. 0 is no limit.
 std::uint64_t memoryLimitOf(const Dataset& data, const Limits& limits);
 

@@ -206,6 +206,7 @@ void tellLookups(const Observer* observer, Lookups lookups) {
 // Runs a command that only members send. Returns false for any other.
 bool applyMembersCommand(Args args, Dataset& data, RequestState& request, AnswerBuilder& answer) {
   if (pubsub::isCensusCommand(args, request.version)) {
+    if (countsSubscribers(request.version)) data.subscribers.apply(args);
     if (request.observer != nullptr) request.observer->onCensus(args);
     answer.add([](Reply& reply) { reply.ok(); });
     return true;
@@ -220,6 +221,13 @@ bool applyMembersCommand(Args args, Dataset& data, RequestState& request, Answer
   if (!parking::isOwnCommand(args, request.version)) return false;
   answer.add(request, [&](Reply& reply) { parking::execute({args, reply, data, request}); });
   return true;
+}
+
+// A command may have set a past deadline. That key must not cost the next command its room, as it
+// would not in a request of its own.
+void freeExpiredIfFull(Dataset& data, const RequestState& request) {
+  if (!limitsAllGrowth(request.version) || !isOverMemoryLimit(data, request)) return;
+  for (Keyspace& keys : data.databasesInUse()) keys.advance(keys.now(), keys.salt());
 }
 
 // Runs the commands of a request, as far as its budgets allow.
@@ -251,6 +259,7 @@ void applyCommands(const RequestReader& reader, std::uint64_t requestBytes, Data
     if (isTransaction) continue;
     if (savepoint) savepoint->keep();
     savepoint.reset();
+    if (i + 1 < reader.size()) freeExpiredIfFull(data, request);
     // A member's own requests do not carry its memory limit.
     if (isOfClient && !isUndone) evictor.evict(maxExtraEvictionsPerCommand);
     evictor.admit();
@@ -292,6 +301,7 @@ std::string Store::run(const Context& context, std::string_view bytes) {
                           .isTransaction = header.isTransaction};
   const std::uint64_t salt = request.random.next();
   for (Keyspace& keys : data_.databasesInUse()) keys.advance(millisOf(context.time), salt);
+  data_.setDefaults(version);
   AnswerBuilder answer(header, version);
   Evictor evictor(data_, request);
   evictor.admit();

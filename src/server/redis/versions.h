@@ -18,6 +18,10 @@
 //       ends, and lets a rule deny one; can switch `default` off; has the members' own command of
 //       acl/logout.h; lets a named user add classes of keyspace events; has the rows with
 //       `.since = 6`, deadlines of hash fields, and the options of Redis 7.4
+//   7   switches redelivery on in a new cluster; lets parked pops follow a flush or a swap; counts
+//       subscribers for scripts; refuses new deadlines of fields and longer names at full memory,
+//       and frees expired keys within a pipeline there; demands the rights of trait::showsValue and
+//       trait::onAllKeys, and lists only the keys that a user's patterns match
 //
 // A released version never changes: not its commands, options, prices or words. The recorded logs
 // in tests/released/ guard that.
@@ -50,6 +54,10 @@ constexpr bool discountsCache(MachineVersion version) { return version.value >= 
 constexpr bool keepsAgesAtTimeSet(MachineVersion version) { return version.value >= 6; }
 constexpr bool letsUsersAddEvents(MachineVersion version) { return version.value >= 6; }
 constexpr bool followsRedis74(MachineVersion version) { return version >= firstVersionOfRedis74; }
+constexpr bool parksEveryPop(MachineVersion version) { return version.value >= 7; }
+constexpr bool countsSubscribers(MachineVersion version) { return version.value >= 7; }
+constexpr bool limitsAllGrowth(MachineVersion version) { return version.value >= 7; }
+constexpr bool guardsAllData(MachineVersion version) { return version.value >= 7; }
 
 // In versions 2 to 4, no budget, limit or price depends on the words or length of an error. What
 // a script itself does with an error's text, such as to store or to search it, cannot be helped.

@@ -177,7 +177,7 @@ struct Difference {
 };
 
 constexpr auto differences = std::to_array<Difference>({
-    {3, "PUBLISH gives a script 1",
+    {7, "PUBLISH gives a script the number of subscribers",
      [](const Case& c) { return c.calls("publish") && c.hasSameEffect(); }},
     {3, "a small set of integers is sorted",
      [](const Case& c) {
@@ -194,6 +194,11 @@ constexpr auto differences = std::to_array<Difference>({
      [](const Case& c) { return c.calls("redis.call('msetex'") && c.isUndoneFor("'msetex'"); }},
     {6, "the options of Redis 7.4 are no errors",
      [](const Case& c) { return c.calls("NOVALUES") || (c.calls("xread") && c.calls("+")); }},
+    {7, "a field's first deadline and a longer name need free memory",
+     [](const Case& c) {
+       return c.now.replies.contains("OOM ") &&
+              (c.calls("expire") || c.calls("hgetex") || c.calls("rename"));
+     }},
 });
 
 class ReleasedVersion : public testing::TestWithParam<std::uint32_t> {

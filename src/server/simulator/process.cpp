@@ -111,6 +111,15 @@ void Process::whenSettled(Time since, std::function<void()> then) {
   pollUntilSettled(since, ticks_ + 1, std::move(then));
 }
 
+void Process::whenSettledAtLast(std::function<void()> then) {
+  const auto poll = [this, since = timeline_.now(), tick = ticks_, then = std::move(then)] {
+    const bool isSettled = ticks_ > tick && member_.lastFailedProposal < since &&
+                           member_.openProposals == 0 && posted_.empty();
+    isSettled ? then() : whenSettledAtLast(then);
+  };
+  simulated_.post(timeline_.now() + (2 * serve::tickInterval), poll);
+}
+
 void Process::pollUntilSettled(Time since, std::uint64_t tick, std::function<void()> then) {
   simulated_.post(timeline_.now() + 10ms, [this, since, tick, then = std::move(then)]() mutable {
     if (member_.lastFailedProposal >= since) return;

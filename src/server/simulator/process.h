@@ -40,6 +40,8 @@ class Process final : private serve::Host {
   // Runs `then` once the process has had a tick, and all that it wanted to propose is applied. It
   // never runs if the process ends first, or if a proposal has failed at `since` or later.
   void whenSettled(Time since, std::function<void()> then);
+  // The same, but after a failed proposal it waits for a further tick.
+  void whenSettledAtLast(std::function<void()> then);
 
   // Null while a worker uses the store.
   const redis::Store* store() const;

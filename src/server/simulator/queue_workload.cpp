@@ -33,7 +33,9 @@ class Queue final : public Workload {
     if (!kind_.setUp.empty()) world.insist({kind_.setUp});
     history_.isReliable = !kind_.removal.empty();
     redelivers_ = !history_.isReliable && world.timeline.oneIn(2);
-    if (redelivers_) world.insist({{"CONFIG", "SET", "redelivery", "yes"}});
+    world.insist({{"CONFIG", "SET", "redelivery", redelivers_ ? "yes" : "no"}});
+    parksAll_ = std::ranges::none_of(
+        world.servers, [](const auto& it) { return it.member.settings.maxVersion.has_value(); });
   }
 
   // In some runs jobs wait, and in others consumers do.
@@ -93,6 +95,12 @@ class Queue final : public Workload {
     Pop& pop = history_.pops[index];
     const RespReply& reply = answer.reply;
     if (answer.isUnanswered) whenSettled(answer, [this, index] { markReturned(index); });
+    const bool isUnknown =
+        reply.kind == RespReply::Kind::Error && reply.text.starts_with("UNKNOWN");
+    if (isUnknown && parksAll_ && !history_.isReliable) {
+      if (Process* process = processOf(answer))
+        process->whenSettledAtLast([this, index] { markReturned(index); });
+    }
     if (!pop.call.isDone()) return;
     if (reply.kind == RespReply::Kind::Null) {
       ++world_.timeline.counters["pops timed out"];
@@ -119,11 +127,16 @@ class Queue final : public Workload {
     });
   }
 
+  // Null if the process that has answered is gone.
+  Process* processOf(const Answer& answer) const {
+    Process* process = world_.servers[answer.call.server].process.get();
+    return process != nullptr && process->owns(answer.socket) ? process : nullptr;
+  }
+
   // A failed proposal just before the pop delays what the member puts back.
   void whenSettled(const Answer& answer, std::function<void()> then) {
-    Process* process = world_.servers[answer.call.server].process.get();
-    if (process == nullptr || !process->owns(answer.socket)) return;
-    process->whenSettled(answer.call.begin - redis::waiterRetryMillis * 1ms, std::move(then));
+    if (Process* process = processOf(answer))
+      process->whenSettled(answer.call.begin - redis::waiterRetryMillis * 1ms, std::move(then));
   }
 
   // Whatever this pop has taken must be back by now.
@@ -165,6 +178,7 @@ class Queue final : public Workload {
   const QueueKind kind_;
   QueueHistory history_ = {.name = "queue"};
   bool redelivers_ = false;
+  bool parksAll_ = false;                // no member is held at an earlier version
   std::set<std::size_t> released_ = {};  // indexes of pops
 };
 

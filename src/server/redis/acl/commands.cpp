@@ -2,6 +2,7 @@
 #include <array>
 #include <utility>
 
+#include "redis/acl/command_names.h"
 #include "redis/acl/permission.h"
 #include "redis/commands/groups.h"
 #include "redis/session.h"
@@ -52,12 +53,15 @@ std::optional<Rejection> checkSetUser(const RespSession& session, Args args) {
   if (const std::string error = checkUserName(args[2]); !error.empty())
     return refusalOfRules(error);
   const Args rules = args.subspan(3);
+  const bool areValid = hashPasswords(rules).has_value();
+  if (const auto error = areValid ? findMistypedDenial(rules) : std::nullopt)
+    return refusalOfRules(*error);
   const auto words =
       hashPasswords(rules, std::max(session.server().version(), firstVersionWithUsers));
   if (words) return std::nullopt;
   // The member may only lag behind the version that has these rules.
-  return refusalOfRules(words.error(), hashPasswords(rules) ? RejectionCode::NotInForce
-                                                            : RejectionCode::RefusedSetting);
+  return refusalOfRules(words.error(),
+                        areValid ? RejectionCode::NotInForce : RejectionCode::RefusedSetting);
 }
 
 void confirmSetUser(const WriteCall& call) {

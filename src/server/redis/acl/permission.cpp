@@ -26,7 +26,8 @@ std::optional<Rejection> checkCommand(const Caller& caller, const CommandSpec& c
                      .denial = {.command = command.name}};
   };
   if (caller.user == nullptr) return refuse("The user of this connection is deleted or off");
-  if (const auto denial = check(caller.user->rules, command, args, caller.database, work)) {
+  if (const auto denial =
+          check(caller.user->rules, command, args, caller.database, work, caller.version)) {
     return rejectionOf(*denial, *caller.user);
   }
   if (mayRulesGrant(command, args, caller.version)) return std::nullopt;

@@ -88,7 +88,8 @@ struct Denial {
 // the matching to the request's `work`, and allocates nothing.
 // It does not know the admin's powers: the caller refuses those.
 std::optional<Denial> check(const Rules& rules, const CommandSpec& command, Args args,
-                            std::size_t database, std::uint64_t& work);
+                            std::size_t database, std::uint64_t& work,
+                            MachineVersion version = latestVersion);
 
 // For a key that no command names. It adds the matching to `work`, and returns nothing if that
 // takes too many steps.

@@ -1,11 +1,13 @@
 // Decides whether rules allow a command. Where its words do not say which keys or database they
 // mean, the command passes, and its handler refuses it.
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "redis/acl/catalog.h"
 #include "redis/acl/rules.h"
 #include "redis/commands/command.h"
+#include "redis/commands/doubles.h"
 #include "redis/commands/glob.h"
 #include "redis/commands/sort.h"
 #include "redis/commands/streams_read.h"
@@ -13,15 +15,17 @@
 namespace raft::redis::acl {
 namespace {
 
+bool grants(const Pattern& pattern, Access needed) {
+  return needed == Access::None || pattern.access == Access::ReadWrite || pattern.access == needed;
+}
+
 // Returns false, and leaves no step, if the steps run out.
 bool matchesAny(const std::vector<Pattern>& patterns, std::string_view name, Access needed,
                 std::uint64_t& steps) {
   for (const Pattern& pattern : patterns) {
     if (steps == 0) return false;
     --steps;
-    if (needed != Access::None && pattern.access != Access::ReadWrite && pattern.access != needed) {
-      continue;
-    }
+    if (!grants(pattern, needed)) continue;
     const std::string_view text = pattern.text;
     const std::optional<bool> isMatch = pattern.isPrefix
                                             ? name.starts_with(text.substr(0, text.size() - 1))
@@ -40,6 +44,21 @@ bool onlyGetsFields(Args words) {
     words = words.subspan(size);
   }
   return true;
+}
+
+bool showsValue(const CommandSpec& command, Args args) {
+  const auto compares = [](std::string_view word) {
+    return equalsIgnoreCase(word.substr(0, 2), "if");
+  };
+  const auto isNoScore = [](std::string_view word) { return !parseDouble(word); };
+  const auto isIncr = [](std::string_view word) { return equalsIgnoreCase(word, "incr"); };
+  switch (command.operands) {
+    case Operands::Set: return std::ranges::any_of(args.subspan(3), compares);
+    case Operands::DeleteIf: return args.size() > 2;
+    case Operands::AddScores:
+      return std::ranges::any_of(args.subspan(2) | std::views::take_while(isNoScore), isIncr);
+    default: return command.hasTrait(trait::showsValue);
+  }
 }
 
 Access accessToFirstKey(const CommandSpec& command, Args args) {
@@ -63,10 +82,12 @@ Args movableKeysOf(Operands operands, const KeyRange& range, Args args) {
 
 // Returns null if all keys are allowed.
 const std::string_view* findDeniedKey(const Rules& rules, const CommandSpec& command, Args args,
-                                      std::uint64_t& steps) {
-  Access needed = accessToFirstKey(command, args);
+                                      MachineVersion version, std::uint64_t& steps) {
+  const bool needsBoth = guardsAllData(version) && showsValue(command, args);
+  Access needed = needsBoth ? Access::ReadWrite : accessToFirstKey(command, args);
+  const Access ofOthers = needsBoth ? Access::ReadWrite : command.needs.otherKeys;
   const auto allowsNext = [&](std::string_view key) {
-    return matchesAny(rules.keys, key, std::exchange(needed, command.needs.otherKeys), steps);
+    return matchesAny(rules.keys, key, std::exchange(needed, ofOthers), steps);
   };
   const KeyRange& range = command.keys;
   const std::int64_t last = range.last < 0 ? std::ssize(args) + range.last : range.last;
@@ -139,18 +160,24 @@ std::string Denial::text(std::string_view user) const {
 }
 
 std::optional<Denial> check(const Rules& rules, const CommandSpec& command, Args args,
-                            std::size_t database, std::uint64_t& work) {
+                            std::size_t database, std::uint64_t& work, MachineVersion version) {
   using Reason = Denial::Reason;
   if (command.has(CommandSpec::NoAuth)) return std::nullopt;
   const CatalogEntry& entry = entryOf(command, args);
   if (!allowsDatabases(rules, command, args, database)) return Denial{Reason::Database, entry.name};
   if (!rules.commands[entry.index]) return Denial{Reason::Command, entry.name};
+  const auto grantsAll = [&](const Pattern& pattern) {
+    return pattern.text == "*" && grants(pattern, command.needs.firstKey);
+  };
+  if (guardsAllData(version) && command.hasTrait(trait::onAllKeys) &&
+      std::ranges::none_of(rules.keys, grantsAll))
+    return Denial{Reason::Key, entry.name, "*"};
 
   const std::uint64_t budget = work < maxWork ? maxMatchSteps : maxCheapMatchSteps;
   std::uint64_t steps = budget;
   const Args channels = channelsAmong(command.operands, args);
   const bool arePatterns = command.operands == Operands::ChannelPatterns;
-  const std::string_view* denied = findDeniedKey(rules, command, args, steps);
+  const std::string_view* denied = findDeniedKey(rules, command, args, version, steps);
   for (const std::string_view& name : channels) {
     if (denied == nullptr && !allowsChannel(rules, name, arePatterns, steps)) denied = &name;
   }

@@ -226,6 +226,14 @@ bool isOverMemoryLimit(const Dataset& data, const RequestState& request, bool ma
   return limits.memoryBytes != 0 && chargedBytes(data, request) > limits.memoryBytes + excess;
 }
 
+bool checkRoomToGrow(const WriteCall& call) {
+  const bool mayOverdraw = call.request.isRunningInOverdraft;
+  const bool isFull = (call.request.isDiskFull && !mayOverdraw) ||
+                      isOverMemoryLimit(call.data, call.request, mayOverdraw);
+  if (isFull) mayOverdraw ? refuseAtMemoryLimit(call) : replyOverMemoryLimit(call);
+  return !isFull;
+}
+
 bool fitsInMemory(const WriteCall& call, std::uint64_t bytes) {
   const Limits& limits = call.request.limits;
   const std::uint64_t available =
@@ -277,11 +285,8 @@ void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw
   if (write == nullptr || isSortWithoutStore(command, call.args)) {
     return execute(command, call.asRead());
   }
-  if (command.has(CommandSpec::DenyOom) &&
-      ((call.request.isDiskFull && !mayOverdraw) ||
-       isOverMemoryLimit(call.data, call.request, mayOverdraw))) {
-    return mayOverdraw ? refuseAtMemoryLimit(call) : replyOverMemoryLimit(call);
-  }
+  call.request.isRunningInOverdraft = mayOverdraw;
+  if (command.has(CommandSpec::DenyOom) && !checkRoomToGrow(call)) return;
   if (evictsAcrossDatabases(call.request.version)) alignRevisions(call.data);
   const Lookups before = call.request.lookups;  // as in Redis, only reads count
   (*write)(call);

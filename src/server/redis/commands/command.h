@@ -49,7 +49,8 @@ struct RequestState {
   PassedLimit passedLimit = PassedLimit::None;  // by this command; the store clears it
   // A transaction of version 3 has begun below the memory limit. That admits its scripts.
   bool mayOverdraw = false;
-  bool isDiskFull = false;  // RequestHeader::isDiskFull
+  bool isRunningInOverdraft = false;  // execute() has got `mayOverdraw` for this command
+  bool isDiskFull = false;            // RequestHeader::isDiskFull
   bool isTransaction = false;
   std::string unsupported = {};  // for PassedLimit::Unsupported
   // Hashes of the scripts that have run, as far as a member can keep them compiled, and their size.
@@ -269,6 +270,10 @@ bool isEmptyPop(const CommandSpec& command, Args args, const Keyspace& keys);
 // Whether the data exceeds Limits::memoryBytes. `mayOverdraw` raises that limit by
 // memoryOverdraftFactor, so that a transaction or a script does not fail halfway.
 bool isOverMemoryLimit(const Dataset& data, const RequestState& request, bool mayOverdraw = false);
+
+// For a command without DenyOom, whose call would add data. If it returns false, it has replied
+// with the error that a DenyOom command would get.
+bool checkRoomToGrow(const WriteCall& call);
 
 // Whether this many new bytes exceed the memory limit by no more than a single large value could.
 // A command that may need far more memory than its request has bytes checks that in advance.

@@ -129,6 +129,7 @@ void configGet(RespSession& session, Args args, Reply& reply) {
   if (const Dataset* data = session.server().data()) {
     ClusterSettings settings = data->settings;
     settings.memory.limit = session.server().memoryLimit();
+    settings.redelivery = data->redelivers(session.server().version());
     for (const ClusterParameter& one : clusterParameters) {
       found.emplace_back(one.name, one.get(settings));
     }

@@ -4,6 +4,7 @@
 
 #include "redis/commands/collections.h"
 #include "redis/commands/groups.h"
+#include "redis/waiting/parking.h"
 
 namespace raft::redis {
 namespace {
@@ -22,10 +23,18 @@ void notifyRename(const WriteCall& call) {
   notify(call, EventClass::Generic, "rename_to", call.args[2]);
 }
 
+// A longer name takes memory, unless it replaces enough. If it returns false, it has replied.
+bool admitName(const WriteCall& call, std::string_view from, std::string_view to) {
+  if (!limitsAllGrowth(call.request.version) || to.size() <= from.size()) return true;
+  const Item* old = call.keys().find(to);
+  return (old != nullptr && old->bytes() >= to.size() - from.size()) || checkRoomToGrow(call);
+}
+
 void renameCommand(const WriteCall& call) {
   const Item* item = call.keys().find(call.args[1]);
   if (item == nullptr) return call.reply.error(noSuchKey);
   if (call.args[1] == call.args[2]) return call.reply.ok();
+  if (!admitName(call, call.args[1], call.args[2])) return;
   if (!copyItem(call, *item, call.keys(), call.args[2])) return;
   call.keys().erase(call.args[1]);
   notifyRename(call);
@@ -36,7 +45,7 @@ void renameCommand(const WriteCall& call) {
 void moveIfMissing(const WriteCall& call, const Item& item, Keyspace& target,
                    std::string_view key) {
   if (target.find(key) != nullptr) return call.reply.integer(0);
-  if (!copyItem(call, item, target, key)) return;
+  if (!admitName(call, call.args[1], key) || !copyItem(call, item, target, key)) return;
   call.keys().erase(call.args[1]);
   call.reply.integer(1);
   if (&target == &call.keys()) return notifyRename(call);
@@ -116,12 +125,15 @@ void swapdbCommand(const WriteCall& call) {
     if (!notifyAllExpired(call, call.data.open(index))) return;
   }
   Keyspace::swap(call.data.open(*one), call.data.open(*other));
+  parking::swapPops(call, *one, *other);
   call.request.audit.add("SWAPDB " + std::to_string(*one) + " " + std::to_string(*other));
   call.reply.ok();
 }
 
-void flush(const WriteCall& call, std::span<Keyspace> databases, std::string action) {
+void flush(const WriteCall& call, std::optional<DatabaseIndex> only, std::string action) {
   const Args args = call.args;
+  const std::span<Keyspace> databases =
+      only ? std::span(&call.data.open(*only), 1) : call.data.databasesInUse();
   if (args.size() > 2 || (args.size() == 2 && !equalsIgnoreCase(args[1], "sync") &&
                           !equalsIgnoreCase(args[1], "async"))) {
     return call.reply.error(syntaxError);
@@ -130,14 +142,16 @@ void flush(const WriteCall& call, std::span<Keyspace> databases, std::string act
     if (!notifyAllExpired(call, keys)) return;
   }
   for (Keyspace& keys : databases) keys.clear();
+  parking::dropPops(call, only);
   call.request.audit.add(std::move(action));
   call.reply.ok();
 }
 
 void flushdbCommand(const WriteCall& call) {
-  flush(call, {&call.keys(), 1}, "FLUSHDB in database " + std::to_string(call.request.database));
+  flush(call, call.request.database,
+        "FLUSHDB in database " + std::to_string(call.request.database));
 }
-void flushallCommand(const WriteCall& call) { flush(call, call.data.databasesInUse(), "FLUSHALL"); }
+void flushallCommand(const WriteCall& call) { flush(call, std::nullopt, "FLUSHALL"); }
 
 constexpr auto databaseRows = std::to_array<CommandSpec>({
     {.name = "rename",
@@ -168,8 +182,9 @@ constexpr auto databaseRows = std::to_array<CommandSpec>({
     {.name = "flushdb",
      .arity = -1,
      .flags = CommandSpec::Write | CommandSpec::Audited,
-     .needs = {"keyspace write slow dangerous"},
+     .needs = {"keyspace write slow dangerous", Access::Write},
      .operands = Operands::WholeDatabase,
+     .traits = trait::onAllKeys,
      .kind = CommandKind::Flush,
      .handler = flushdbCommand,
      .summary = "Deletes every key of the selected database.",
@@ -177,8 +192,9 @@ constexpr auto databaseRows = std::to_array<CommandSpec>({
     {.name = "flushall",
      .arity = -1,
      .flags = CommandSpec::Write | CommandSpec::Audited,
-     .needs = {"keyspace write slow dangerous"},
+     .needs = {"keyspace write slow dangerous", Access::Write},
      .operands = Operands::AllDatabases,
+     .traits = trait::onAllKeys,
      .kind = CommandKind::Flush,
      .handler = flushallCommand,
      .summary = "Deletes every key of all databases.",
@@ -196,8 +212,9 @@ constexpr auto databaseRows = std::to_array<CommandSpec>({
     {.name = "swapdb",
      .arity = 3,
      .flags = CommandSpec::Write | CommandSpec::Fast | CommandSpec::Audited,
-     .needs = {"keyspace write fast dangerous"},
+     .needs = {"keyspace write fast dangerous", Access::ReadWrite},
      .operands = Operands::Databases,
+     .traits = trait::onAllKeys,
      .handler = swapdbCommand,
      .summary = "Exchanges all keys of two databases.",
      .syntax = "db db",

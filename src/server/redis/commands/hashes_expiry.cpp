@@ -1,4 +1,5 @@
 // The commands for the TTLs of hash fields, and the others that name their FIELDS.
+#include <algorithm>
 #include <array>
 #include <set>
 #include <string>
@@ -49,12 +50,22 @@ std::expected<Millis, std::string> parseFieldDeadline(const WriteCall& call, std
   return std::unexpected("ERR invalid expire time in '" + lowerCase(call.args[0]) + "' command");
 }
 
-// A TTL frees memory in the end, so it has the higher limit. If it returns false, it has replied.
-bool admitDeadlines(const WriteCall& call, Args names) {
-  std::uint64_t bytes = 0;
-  for (const std::string_view name : names) bytes += 2 * name.size();
-  return call.request.spend(workPerDeadline * names.size(), call.reply) &&
-         checkRoomForWorker(call, bytes);
+// Only a field's first deadline takes memory. Version 6 gives that the limit of workers. If it
+// returns false, it has replied.
+bool admitDeadlines(const WriteCall& call, const fields::Live& hash, Args names, Millis deadline,
+                    ExpireOptions options = {}) {
+  if (!call.request.spend(workPerDeadline * names.size(), call.reply)) return false;
+  if (!limitsAllGrowth(call.request.version)) {
+    std::uint64_t bytes = 0;
+    for (const std::string_view name : names) bytes += 2 * name.size();
+    return checkRoomForWorker(call, bytes);
+  }
+  const auto lacksOne = [&](std::string_view name) {
+    return hash.find(name) && hash.deadlineOf(name) == never;
+  };
+  const bool grows = deadline > call.keys().now() && options.allows(never, deadline) &&
+                     std::ranges::any_of(names, lacksOne);
+  return !grows || checkRoomToGrow(call);
 }
 
 // Requires that the key has no other type. A deadline that is not in the future deletes a field.
@@ -89,16 +100,17 @@ void replyWithResults(Reply& reply, const std::vector<FieldResult>& results) {
 
 template <TimeFormat Format>
 void hexpire(const WriteCall& call) {
-  if (!findFields(call.asRead())) return;
+  const auto hash = findFields(call.asRead());
+  if (!hash) return;
   const auto deadline = parseFieldDeadline(call, call.args[2], Format);
   if (!deadline) return call.reply.error(deadline.error());
   const auto options = parseExpireOptions(call.args.subspan(3, 1));
   const Parsed<Args> names = parseFields(call.args.subspan(options ? 4 : 3), 1,
                                          "ERR Parameter `numFields` should be greater than 0");
   if (!names) return call.reply.error(names.error());
-  if (!admitDeadlines(call, *names)) return;
-  replyWithResults(call.reply,
-                   setDeadlines(call, *names, *deadline, options.value_or(ExpireOptions())));
+  const ExpireOptions condition = options.value_or(ExpireOptions());
+  if (!admitDeadlines(call, *hash, *names, *deadline, condition)) return;
+  replyWithResults(call.reply, setDeadlines(call, *names, *deadline, condition));
 }
 
 void hpersist(const WriteCall& call) {
@@ -196,7 +208,7 @@ void hgetex(const WriteCall& call) {
   if (!options) return call.reply.error(options.error());
   const Millis deadline = options->deadline.value_or(never);
   if (deadline <= call.keys().now()) return takeFields(call, *hash, options->operands);
-  if (deadline != never && !admitDeadlines(call, options->operands)) return;
+  if (deadline != never && !admitDeadlines(call, *hash, options->operands, deadline)) return;
   if (options->hasKeyword &&
       !call.request.spend(workPerDeadline * options->operands.size(), call.reply))
     return;

@@ -16,6 +16,22 @@ class FieldExpiry : public NamedUsers {
   }
 };
 
+TEST_F(FieldExpiry, AFullStoreRefusesOnlyWhatAddsData) {
+  byAdmin("HSET h a 1 b 2 c 3\nHEXPIRE h 99 FIELDS 1 a\nMSET k1 v k2 v other v");
+  server.service.limits.memoryBytes = 1;
+  const std::uint64_t digest = server.store.digest();
+  for (const char* line : {"HEXPIRE h 9 FIELDS 2 a b", "HPEXPIRE h 9 LT FIELDS 1 b",
+                           "HGETEX h EX 9 FIELDS 1 b", "RENAME k1 longer", "RENAMENX k1 longer"})
+    EXPECT_THAT(byAdmin(line), StartsWith("-OOM")) << line;
+  EXPECT_EQ(server.store.digest(), digest);
+  for (const char* line :
+       {"HEXPIRE h 999 FIELDS 2 a none", "HEXPIRE h 9 XX FIELDS 1 b", "HEXPIRE h 0 FIELDS 1 c",
+        "HGETEX h EX 9 FIELDS 1 a", "HPERSIST h FIELDS 1 a", "RENAME k1 k3", "RENAME k2 other"})
+    EXPECT_THAT(byAdmin(line), Not(StartsWith("-"))) << line;
+  server.version = 6;
+  EXPECT_EQ(byAdmin("HEXPIRE h 9 FIELDS 1 b\nRENAME k3 longer"), "*1\r\n:1\r\n+OK\r\n");
+}
+
 TEST_F(FieldExpiry, NoReplyDependsOnHowFarFreeingHasCome) {
   for (const char* setup : {"PING", "HSET h kept 1"}) {
     byAdmin(std::string("FLUSHALL\n") + setup);

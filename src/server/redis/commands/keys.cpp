@@ -53,6 +53,17 @@ struct ScanResult {
   std::vector<std::string_view> keys = {};
 };
 
+// Returns nothing if the user's patterns take too many steps.
+std::optional<bool> maySeeName(const RequestState& request, std::string_view key,
+                               std::uint64_t& stepBudget) {
+  if (request.user == nullptr || !guardsAllData(request.version)) return true;
+  for (const acl::Pattern& pattern : request.user->rules.keys) {
+    const std::optional<bool> isMatch = globMatchesWithin(pattern.text, key, stepBudget);
+    if (isMatch.value_or(true)) return isMatch;
+  }
+  return false;
+}
+
 // If it returns nothing, it has replied with an error.
 std::optional<ScanResult> searchKeys(const ReadCall& call, const ScanOptions& search) {
   // The cost is known only afterwards, so a search always counts as expensive.
@@ -64,7 +75,9 @@ std::optional<ScanResult> searchKeys(const ReadCall& call, const ScanOptions& se
     call.request.work += stepsPerKey + freeGlobStepsPerByte * item.key().size();
     if (isOverBudget || (search.type && !equalsIgnoreCase(*search.type, nameOf(item.type()))))
       return;
-    const auto isMatch = globMatchesWithin(search.pattern, item.key(), stepBudget);
+    auto isMatch = maySeeName(call.request, item.key(), stepBudget);
+    if (isMatch.value_or(false))
+      isMatch = globMatchesWithin(search.pattern, item.key(), stepBudget);
     isOverBudget = !isMatch.has_value();
     if (!isMatch.value_or(false)) return;
     call.request.validUntil = std::min(call.request.validUntil, item.end());
@@ -177,7 +190,7 @@ constexpr auto keyRows = std::to_array<CommandSpec>({
      .flags = CommandSpec::ReadOnly,
      .needs = {"keyspace read slow"},
      .operands = Operands::WholeDatabase,
-     .traits = trait::byChance,
+     .traits = trait::byChance | trait::onAllKeys,
      .handler = randomkeyCommand,
      .summary = "Returns a random key."},
     {.name = "dbsize",

@@ -233,6 +233,7 @@ constexpr auto memberRows = std::to_array<CommandSpec>({
      .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,
      .keys = oneKey,
      .needs = {"write sortedset fast", Access::Write},
+     .operands = Operands::AddScores,
      .traits = trait::quick,
      .handler = zadd,
      .summary = "Adds members to a sorted set, or changes their scores.",

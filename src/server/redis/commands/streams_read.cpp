@@ -250,6 +250,7 @@ constexpr auto readRows = std::to_array<CommandSpec>({
      .flags = CommandSpec::Write | CommandSpec::MovableKeys | CommandSpec::Blocking,
      .needs = {"write stream slow blocking", Access::Read},
      .operands = Operands::StreamRead,
+     .traits = trait::showsValue,
      .kind = CommandKind::WaitForEntries,
      .handler = xreadgroup,
      .summary = "Delivers entries to a consumer of a group, or waits for one.",

@@ -32,6 +32,19 @@ bool loadMemorySettings(SnapshotSource& source, MemorySettings& memory) {
 
 }  // namespace
 
+// A cluster begins under version 1, and may take writes until its members agree on a later one. An
+// import has low revisions, too. Each write under version 5 or 6 has a shared one.
+bool Dataset::isNew(MachineVersion version) const {
+  const auto isWritten = [](const Keyspace& it) { return it.revision() >= firstSharedRevision; };
+  return parksEveryPop(version) && std::ranges::none_of(databasesInUse(), isWritten);
+}
+
+void Dataset::setDefaults(MachineVersion version) {
+  if (!isNew(version)) return;
+  settings.redelivery = true;
+  databases_[0].skipToRevision(firstSharedRevision);
+}
+
 Dataset::Undo Dataset::beginUndo(bool patchesStrings) {
   for (Keyspace& keys : databasesInUse()) keys.beginUndoLog(patchesStrings);
   return {inUse_, scripts, settings, parked, users};
@@ -67,7 +80,7 @@ std::uint64_t Dataset::digest() const {
   }
   if (settings.memory != MemorySettings())
     digest = xxh3(encodeMemorySettings(settings.memory), digest);
-  return digest ^ scripts.digest() ^ parked.digest() ^ users.digest();
+  return digest ^ scripts.digest() ^ parked.digest() ^ users.digest() ^ subscribers.digest();
 }
 
 std::uint64_t Dataset::bytes() const {
@@ -97,7 +110,11 @@ std::uint64_t Dataset::takePeakBytes() const {
 }
 
 Dataset::Frozen Dataset::freeze() const {
-  Frozen frozen = {.scripts = scripts, .settings = settings, .parked = parked, .users = users};
+  Frozen frozen = {.scripts = scripts,
+                   .settings = settings,
+                   .parked = parked,
+                   .users = users,
+                   .subscribers = subscribers};
   for (const Keyspace& keys : databasesInUse()) frozen.databases.push_back(keys.freeze());
   return frozen;
 }
@@ -106,10 +123,11 @@ void Dataset::Frozen::saveExtras(SnapshotSink& sink) const {
   const std::string memory = encodeMemorySettings(settings.memory);
   std::string head;
   appendLittleEndian<1>(head, (settings.redelivery ? 1U : 0U) | (memory.empty() ? 0U : 2U) |
-                                  (users.isUnused() ? 0U : 4U));
+                                  (users.isUnused() ? 0U : 4U) | (subscribers.empty() ? 0U : 8U));
   appendLittleEndian<4>(head, settings.keyspaceEvents);
   sink.write(head + memory);
   if (!users.isUnused()) users.save(sink);
+  if (!subscribers.empty()) subscribers.save(sink);
   parked.save(sink);
 }
 
@@ -122,11 +140,13 @@ void Dataset::Frozen::save(SnapshotSink& sink) const {
 
 bool Dataset::loadExtras(SnapshotSource& source) {
   const std::string_view head = source.read(1 + 4);
-  if (head.size() != 1 + 4 || (head[0] & ~7) != 0) return false;
+  if (head.size() != 1 + 4 || (head[0] & ~15) != 0) return false;
   const bool hasUsers = (head[0] & 4) != 0;
+  const bool hasSubscribers = (head[0] & 8) != 0;
   settings = {(head[0] & 1) != 0, static_cast<std::uint32_t>(loadLittleEndian<4>(head.substr(1)))};
   if ((head[0] & 2) != 0 && !loadMemorySettings(source, settings.memory)) return false;
   if (hasUsers && !users.load(source)) return false;
+  if (hasSubscribers && !subscribers.load(source)) return false;
   updateEventSources();
   return parked.load(source) && freeze().hasExtras();
 }

@@ -1,5 +1,5 @@
 // The replicated state of the store: Redis's numbered databases, the scripts, the cluster's
-// settings, the parked pops, and the users.
+// settings, the parked pops, the users, and the counts of subscribers.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -11,11 +11,16 @@
 #include "redis/keyspace/keyspace.h"
 #include "redis/keyspace/parked_pops.h"
 #include "redis/keyspace/script_cache.h"
+#include "redis/pubsub/subscriber_counts.h"
 
 namespace raft::redis {
 
 // Below databaseCount.
 using DatabaseIndex = std::uint8_t;
+
+// Revisions from this one on compare across databases. Lower ones come from an import, or from a
+// version before 5, where each database counted for itself. This is stored data.
+constexpr std::uint64_t firstSharedRevision = std::uint64_t{1} << 48;
 
 class Dataset {
  public:
@@ -36,6 +41,11 @@ class Dataset {
   void setObserver(const Observer* observer) {
     for (Keyspace& keys : databases_) keys.setObserver(observer);
   }
+
+  // Call it before each request. A new cluster gets redelivery, and any other keeps its setting.
+  void setDefaults(MachineVersion version);
+  // The setting, as the next request will find it.
+  bool redelivers(MachineVersion version) const { return settings.redelivery || isNew(version); }
 
   // Call it when `settings.keyspaceEvents` has changed.
   void updateEventSources() {
@@ -75,13 +85,14 @@ class Dataset {
 
   // A point-in-time copy, which another thread may save. The stored format is database 0, the
   // scripts, and then the other databases in use, to the end. With extras, these come first:
-  // a byte with 1 for `redelivery`, 2 for memory settings and 4 for users, `keyspaceEvents` in four
-  // bytes, any memory settings, any users, and the parked pops. The memory settings are the limit
-  // plus 1, or 0, in eight bytes, the policy in one, and the databases in two. Numbers are little-
-  // endian.
+  // a byte with 1 for `redelivery`, 2 for memory settings, 4 for users and 8 for subscribers,
+  // `keyspaceEvents` in four bytes, any of those three, and the parked pops. The memory settings are
+  // the limit plus 1, or 0, in eight bytes, the policy in one, and the databases in two. Numbers are
+  // little-endian.
   struct Frozen {
     bool hasExtras() const {
-      return settings != ClusterSettings() || parked.size() != 0 || !users.isUnused();
+      return settings != ClusterSettings() || parked.size() != 0 || !users.isUnused() ||
+             !subscribers.empty();
     }
     void save(SnapshotSink& sink) const;
     // Writes only what comes before database 0. Requires hasExtras().
@@ -92,6 +103,7 @@ class Dataset {
     ClusterSettings settings = {};
     ParkedPops parked = {};
     acl::Users users = {};
+    pubsub::SubscriberCounts subscribers = {};
   };
   Frozen freeze() const;
   // Reads what save() wrote. Requires a new dataset. Returns false if the bytes are invalid.
@@ -103,8 +115,11 @@ class Dataset {
   ClusterSettings settings = {};
   ParkedPops parked = {};
   acl::Users users = {};
+  pubsub::SubscriberCounts subscribers = {};  // no script or transaction changes them
 
  private:
+  bool isNew(MachineVersion version) const;
+
   std::array<Keyspace, databaseCount> databases_ = {};
   DatabaseIndex inUse_ = 1;
   mutable std::uint64_t peakBytes_ = 0;

@@ -134,6 +134,8 @@ class Keyspace {
 
   // A counter that grows with each change.
   std::uint64_t revision() const { return state_.revision; }
+  // Requires a revision above the present one. WATCH sees nothing.
+  void skipToRevision(std::uint64_t revision) { state_.revision = revision; }
   // Later writes get higher revisions than this. It changes no state, so WATCH sees nothing.
   // Snapshots leave it out: set it before each command.
   void setRevisionFloor(std::uint64_t floor) { revisionFloor_ = floor; }

@@ -141,12 +141,6 @@ std::optional<Element> loadPair(SnapshotSource& source) {
   return Element{text.substr(0, keySize), text.substr(keySize)};
 }
 
-bool keysAscend(const Elements& elements) {
-  std::optional<std::string_view> last;
-  return elements.visit(
-      [&](Element element) { return std::exchange(last, element.key) < element.key; });
-}
-
 // Whether commands could have made these elements. The commands rely on that.
 bool isWellFormed(ValueType type, const Elements& elements) {
   if (elements.empty() || (type != ValueType::List && !keysAscend(elements))) return false;
@@ -162,15 +156,12 @@ bool isWellFormed(ValueType type, const Elements& elements) {
   }
 }
 
-bool loadElements(SnapshotSource& source, ValueType type, Elements& elements) {
-  RecordReader head(source, 8);
-  if (!head.isComplete()) return false;
-  for (const std::uint64_t count = head.number(); elements.size() < count;) {
-    const std::optional<Element> element = loadPair(source);
-    if (!element || element->key.size() + element->value.size() > maxElementBytes) return false;
-    elements.insert(elements.size(), *element);
-  }
-  return isWellFormed(type, elements);
+void writeElements(KeyspaceWriter& out, const Elements& elements) {
+  out.number(elements.size());
+  elements.visit([&](Element element) {
+    out.pair(element.key, element.value);
+    return true;
+  });
 }
 
 void writeHead(KeyspaceWriter& out, const Keyspace::Frozen& state, std::uint64_t items) {
@@ -187,15 +178,33 @@ void writeItem(KeyspaceWriter& out, const Item& item) {
   out.number(static_cast<std::uint64_t>(item.deadline()));
   out.number(item.revision());
   out.pair(item.key(), item.value());
-  if (item.type() == ValueType::String) return;
-  out.number(item.elements().size());
-  item.elements().visit([&](Element element) {
-    out.pair(element.key, element.value);
-    return true;
-  });
+  if (item.type() != ValueType::String) writeElements(out, item.elements());
 }
 
 }  // namespace
+
+void saveElements(SnapshotSink& sink, const Elements& elements) {
+  KeyspaceWriter out(sink);
+  writeElements(out, elements);
+  out.flush();
+}
+
+bool loadElements(SnapshotSource& source, Elements& elements) {
+  RecordReader head(source, 8);
+  if (!head.isComplete()) return false;
+  for (const std::uint64_t count = head.number(); elements.size() < count;) {
+    const std::optional<Element> element = loadPair(source);
+    if (!element || element->key.size() + element->value.size() > maxElementBytes) return false;
+    elements.insert(elements.size(), *element);
+  }
+  return true;
+}
+
+bool keysAscend(const Elements& elements) {
+  std::optional<std::string_view> last;
+  return elements.visit(
+      [&](Element element) { return std::exchange(last, element.key) < element.key; });
+}
 
 void saveStoreHead(SnapshotSink& sink, const StoreHead& head) {
   std::string bytes;
@@ -258,7 +267,9 @@ ItemPointer loadItem(SnapshotSource& source, std::uint64_t lastRevision) {
   if (!isString && !pair->value.empty()) return {};
   ItemPointer item =
       isString ? Item::make(pair->key, pair->value) : Item::make(pair->key, type, {});
-  if (!isString && !loadElements(source, type, Item::editElements(item))) return {};
+  if (!isString &&
+      !(loadElements(source, Item::editElements(item)) && isWellFormed(type, item->elements())))
+    return {};
   Item::noteFieldDeadlines(item);
   Item::setMetadata(item, deadline, revision);
   return item;

@@ -34,4 +34,10 @@ std::optional<std::uint64_t> loadKeyspaceHead(SnapshotSource& source, Keyspace::
 // Returns null if the bytes are invalid. `lastRevision` is that of the head.
 ItemPointer loadItem(SnapshotSource& source, std::uint64_t lastRevision);
 
+// As the elements of an item.
+void saveElements(SnapshotSink& sink, const Elements& elements);
+// Requires that `elements` is empty. Returns false if the bytes are invalid.
+bool loadElements(SnapshotSource& source, Elements& elements);
+bool keysAscend(const Elements& elements);
+
 }  // namespace raft::redis

@@ -109,13 +109,9 @@ void compareWithPipelines(std::uint64_t seed) {
     now.advanceHarshly(random);
     now.limits.replyBytes = std::max<std::uint64_t>(now.limits.replyBytes, 1500);  // for HELP
     for (Way* way : {&alone, &together}) way->enter(now);
-    std::vector<Texts> commands;
+    const std::vector<Texts> commands = wordsOf(generator.draw(1, 10));
     Texts replies;
-    for (const Texts& words : wordsOf(generator.draw(1, 10))) {
-      replies.append_range(alone.client.send({commands.emplace_back(words)}));
-      // A key that is set with a past deadline counts against the limit until the next entry.
-      if (now.limits.memoryBytes != 0 && alone.member.data().nextDeadline() < now.clock) break;
-    }
+    for (const Texts& words : commands) replies.append_range(alone.client.send({words}));
     EXPECT_EQ(withoutPushes(together.client.send(commands)), withoutPushes(replies));
     EXPECT_EQ(together.outcome(), alone.outcome());
     if (testing::Test::HasFailure()) ADD_FAILURE() << shown(commands);

@@ -19,10 +19,10 @@ struct Layout {
   bool hasPrefixes;
 };
 
-// Key patterns do not restrict commands that name no key, so the second layout denies those.
+// DBSIZE and the cursor of SCAN depend on all keys of a database, so the second layout denies them.
 constexpr auto layouts = std::to_array<Layout>({
     {"db=1 ~* &* +@all -@admin", 1, [](int database, auto) { return database == 1; }, false},
-    {"db=0,1 ~a:* %R~r:* %W~w:* &a:* +@all -@dangerous +sort +sort_ro -scan -randomkey -dbsize", 0,
+    {"db=0,1 ~a:* %R~r:* %W~w:* &a:* +@all -@admin -scan -dbsize", 0,
      [](int database, std::string_view key) {
        return database < 2 && (key.starts_with("a:") || key.starts_with("w:"));
      },
@@ -38,17 +38,6 @@ bool writesItsKeysAlone(const CommandSpec& row) {
 // `ann` knows no other password.
 bool isNoLogin(const CommandSpec& row) {
   return !row.is(CommandKind::Auth) && !row.is(CommandKind::Hello);
-}
-
-// Up to store version 6, as in Redis, XREADGROUP changes a group with the right to read, and a
-// conditional write compares a value without it.
-bool needsTooFewRights(const Drawn& command) {
-  const auto compares = [](std::string_view it) {
-    return it == "IFEQ" || it == "IFNE" || it == "IFDEQ" || it == "IFDNE";
-  };
-  return command.row->name == "xreadgroup" || command.row->name == "delifeq" ||
-         std::ranges::any_of(command.options, compares) ||
-         std::ranges::any_of(command.calls, needsTooFewRights);
 }
 
 // One of two worlds, which differ only in what `ann` may not read.
@@ -96,12 +85,12 @@ class Trial {
     worlds_[1].member.apply({"SET", "w:string0", "y"});
     worlds_[0].member.apply({"HSET", "w:hash0", "f0", "x"});
     worlds_[1].member.apply({"HSET", "w:hash0", "f0", "y"});
+    worlds_[0].member.apply({"RPUSH", "w:list0", "0"});
+    worlds_[1].member.apply({"RPUSH", "w:list0", "1"});
   }
 
   void actAsAnn() {
-    std::vector<Drawn> commands = ofAnn_.draw(1, random_.below(4) == 0 ? 6 : 1);
-    if (layout_.hasPrefixes) std::erase_if(commands, needsTooFewRights);
-    std::vector<Texts> words = wordsOf(commands);
+    std::vector<Texts> words = wordsOf(ofAnn_.draw(1, random_.below(4) == 0 ? 6 : 1));
     if (words.size() > 1 && random_.below(2) == 0) words = inTransaction(words);
     if (worlds_[0].ann.session->transaction && random_.below(3) == 0) words.push_back({"EXEC"});
     const auto before = forbidden();

@@ -61,10 +61,12 @@ bool ignoresTheLimit(const CommandSpec* row) {
       row->name);
 }
 
-std::uint64_t mostMemoryAfter(const RequestReader& request, std::uint64_t limit, bool isFull) {
+std::uint64_t mostMemoryAfter(const RequestReader& request, std::uint64_t limit, bool isFull,
+                              MachineVersion version) {
   const std::vector<const CommandSpec*> rows = rowsOf(request);
   const std::uint64_t one = request.header().limits.requestBytes;
-  if (limit == 0 || rows.empty() || std::ranges::any_of(rows, ignoresTheLimit)) return UINT64_MAX;
+  if (limit == 0 || rows.empty()) return UINT64_MAX;
+  if (!limitsAllGrowth(version) && std::ranges::any_of(rows, ignoresTheLimit)) return UINT64_MAX;
   const bool isCompound = request.header().isTransaction || rows[0]->runsScript();
   if (isCompound || isOfWorker(rows[0]))
     return (workerMemoryFactor * limit) + ((memoryOverdraftFactor + 2) * one);
@@ -104,7 +106,7 @@ class Spared {
     // A cache may take more while a command runs, and tidy() ends only once it is within the limit.
     if (evicts) return;
     EXPECT_LE(member_.data().countedBytes(entry.context.version),
-              std::max(counted, mostMemoryAfter(*request, limit, isFull)));
+              std::max(counted, mostMemoryAfter(*request, limit, isFull, entry.context.version)));
   }
 
   void count(const std::string& why, std::string_view answer) {

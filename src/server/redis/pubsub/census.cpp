@@ -1,9 +1,9 @@
 #include "redis/pubsub/census.h"
 
+#include <array>
 #include <ranges>
 #include <utility>
 
-#include "redis/commands/glob.h"
 #include "redis/request.h"
 
 namespace raft::redis::pubsub {
@@ -14,7 +14,9 @@ constexpr char clientLetter = 'n';
 
 std::string keyOfLost(std::uint32_t member) { return 'l' + std::to_string(member); }
 
-char letterOf(Kind kind) { return std::string_view("cps").at(std::to_underlying(kind)); }
+char letterOf(Kind kind) {
+  return std::array{channelLetter, patternLetter, shardChannelLetter}.at(std::to_underlying(kind));
+}
 
 auto keysWith(char letter, const auto& table) {
   return std::ranges::subrange(table.lower_bound(std::string(1, letter)),
@@ -23,28 +25,6 @@ auto keysWith(char letter, const auto& table) {
 
 std::uint64_t numberIn(std::string_view word) {
   return static_cast<std::uint64_t>(parseInteger(word).value_or(0));
-}
-
-// Visits the patterns whose literal beginning fits the channel, until `visit` returns false.
-bool visitCandidates(const auto& table, std::string_view channel, const auto& visit) {
-  constexpr std::string_view wildcards = "*?[\\";
-  const auto visitAll = [&](const std::string& prefix) {
-    for (auto each = table.lower_bound(prefix);
-         each != table.end() && each->first.starts_with(prefix); ++each) {
-      if (!visit(std::string_view(each->first).substr(1), each->second)) return false;
-    }
-    return true;
-  };
-  std::string prefix(1, letterOf(Kind::Pattern));
-  for (const char next :
-       channel.substr(0, std::min(channel.find_first_of(wildcards), maxPatternPrefixBytes))) {
-    const auto first = table.lower_bound(prefix);
-    if (first == table.end() || !first->first.starts_with(prefix)) return true;
-    if (!std::ranges::all_of(wildcards, [&](char each) { return visitAll(prefix + each); }))
-      return false;
-    prefix += next;
-  }
-  return visitAll(prefix);
 }
 
 }  // namespace
@@ -68,6 +48,7 @@ void Census::set(std::string key, std::string value) {
 }
 
 void Census::setView(View view) {
+  owesAll_ |= view.isStored && !view_.isStored;
   view_ = std::move(view);
   for (const auto& [member, table] : reported_) {
     const auto other = view_.others.find(member);
@@ -81,8 +62,28 @@ void Census::setView(View view) {
 }
 
 bool Census::hasNews() {
-  if (view_.others.empty() || view_.areDisksFull) return false;
-  return owesAll_ ? asks_ || !own_.empty() || !reported_[view_.self].empty() : !changed_.empty();
+  if (!hasReaders() || view_.areDisksFull) return false;
+  if (!owesAll_) return !changed_.empty();
+  return (asks_ && !view_.others.empty()) || !own_.empty() || !reported_[view_.self].empty() ||
+         view_.inStore.contains(view_.self);
+}
+
+// The leader takes a lost member's subscribers out of the store. One that lives reports them again.
+std::string Census::takeReportOfGone() {
+  const auto isGone = [this](std::uint32_t member) {
+    const auto other = view_.others.find(member);
+    return member != view_.self && (other == view_.others.end() || !other->second);
+  };
+  const auto gone = std::ranges::find_if(view_.inStore, isGone);
+  if (!view_.leads || view_.areDisksFull || gone == view_.inStore.end()) return {};
+  return send({"", "census", std::to_string(view_.inStore.extract(gone).value()), "gone"});
+}
+
+std::string Census::send(const std::vector<std::string>& words) {
+  std::string request = beginRequest({});
+  appendCommand(request, std::vector<std::string_view>(words.begin(), words.end()));
+  isWaiting_ = true;
+  return request;
 }
 
 void Census::holdUntilReported(std::uint64_t client) {
@@ -94,11 +95,11 @@ void Census::release(const std::set<std::uint64_t>& clients) const {
 }
 
 std::string Census::takeRequest() {
-  if (view_.others.empty()) owesAll_ = true;  // to whoever joins
+  if (!hasReaders()) owesAll_ = true;  // to whoever joins
   if (isWaiting_) return {};
   if (!hasNews()) {
     release(std::exchange(heldForNext_, {}));
-    return {};
+    return takeReportOfGone();
   }
   std::vector<std::string> words = {"", "census", std::to_string(view_.self), "changes"};
   if (std::exchange(owesAll_, false)) {
@@ -113,11 +114,8 @@ std::string Census::takeRequest() {
     bytes += key.size() + value.size();
     words.insert(words.end(), {std::move(key), std::move(value)});
   }
-  std::string request = beginRequest({});
-  appendCommand(request, std::vector<std::string_view>(words.begin(), words.end()));
-  isWaiting_ = true;
   if (changed_.empty()) heldForLast_ = std::exchange(heldForNext_, {});
-  return request;
+  return send(words);
 }
 
 void Census::onAnswer(bool isApplied) {
@@ -136,6 +134,10 @@ void Census::onReport(Args words) {
   for (Args pair = words.subspan(4); pair.size() >= 2; pair = pair.subspan(2)) {
     pair[1].empty() ? void(table.erase(std::string(pair[0])))
                     : void(table[std::string(pair[0])] = pair[1]);
+  }
+  if (words[3] == "gone" && member == view_.self) {
+    owesAll_ = true;
+    onChange();
   }
   if (words[3] != "ask") return;
   // The asker cannot report a dead member as lost, since it will never hear of its clients. One
@@ -186,15 +188,15 @@ std::uint64_t Census::subscribersOf(Kind kind, std::string_view name) const {
 std::uint64_t Census::subscribersByPatterns(std::string_view channel) const {
   std::uint64_t count = 0;
   std::uint64_t steps = maxStepsPerMatch;
-  const auto add = [&](std::string_view pattern, std::string_view subscribers) {
-    // As in Redis, only the empty pattern matches an empty name.
-    const std::optional<bool> isMatch =
-        channel.empty() ? pattern.empty() : globMatchesInSteps(pattern, channel, steps);
-    if (isMatch.value_or(false)) count += census::numberIn(subscribers);
-    return isMatch.has_value();
-  };
   for (const Table* table : tablesOfOthers()) {
-    if (!census::visitCandidates(*table, channel, add)) return std::max<std::uint64_t>(count, 1);
+    const auto visitKeys = [&](const std::string& prefix, const Elements::Visitor& visit) {
+      for (auto each = table->lower_bound(prefix);
+           each != table->end() && each->first.starts_with(prefix); ++each) {
+        if (!visit({each->first, each->second})) return false;
+      }
+      return true;
+    };
+    if (!countByPatterns(visitKeys, channel, count, steps)) break;
   }
   return count;
 }

@@ -1,8 +1,8 @@
 // What a member knows of the other members' subscriptions and named clients, so that an application
 // sees one Redis.
 //
-// Each member reports its changes through the log, by a command that only members send, and that
-// changes nothing in the store. It belongs to version 3:
+// Each member reports its changes through the log, by a command that only members send. It belongs
+// to version 3:
 //
 //   "" census MEMBER SCOPE [KEY VALUE]...
 //
@@ -11,6 +11,9 @@
 // has lost. SCOPE is `changes`, or `all` to forget the member's earlier keys, or `ask` to get those
 // of all others as well. No snapshot has any of this, so a member that loads one asks. A cluster
 // without subscribers and names writes no other report.
+//
+// From version 7 on, the store keeps the numbers of subscribers, too (subscriber_counts.h). The
+// leader then reports for a member that it has lost, with the SCOPE `gone` and no keys.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -36,6 +39,9 @@ class Census {
     std::map<std::uint32_t, bool> others = {};
     std::optional<std::uint32_t> leader = {};  // if it is one of the others
     bool areDisksFull = false;                 // reports would use up the reserves, so they wait
+    bool leads = false;
+    bool isStored = false;                 // the store keeps the numbers of subscribers
+    std::set<std::uint32_t> inStore = {};  // the members of which it has any
   };
 
   // The server sets it. It asks for takeRequest(), later.
@@ -47,7 +53,7 @@ class Census {
   void setSubscribers(Kind kind, std::string_view name, std::uint64_t count);
   void setClient(std::uint64_t id, std::string line);
   // The client gets no byte until the changes so far are in the log, or their report has failed. So
-  // every member counts a subscription that is confirmed.
+  // every member counts a subscription that is confirmed, and none whose end is.
   void holdUntilReported(std::uint64_t client);
   bool holds(std::uint64_t client) const {
     return heldForNext_.contains(client) || heldForLast_.contains(client);
@@ -75,7 +81,10 @@ class Census {
   using Table = std::map<std::string, std::string, std::less<>>;
 
   void set(std::string key, std::string value);
+  bool hasReaders() const { return !view_.others.empty() || view_.isStored; }
   bool hasNews();
+  std::string takeReportOfGone();
+  std::string send(const std::vector<std::string>& words);
   void release(const std::set<std::uint64_t>& clients) const;
   bool counts(std::uint32_t member) const;
   std::vector<const Table*> tablesOfOthers() const;

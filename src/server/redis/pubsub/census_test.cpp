@@ -6,6 +6,7 @@
 
 #include <gmock/gmock.h>
 
+#include "redis/keyspace/keyspace_test_support.h"
 #include "redis/session_test_support.h"
 
 namespace raft::redis::census_test {
@@ -36,6 +37,7 @@ class Censuses : public testing::Test {
       for (std::uint32_t each = 0; each < 3; ++each) {
         const Observer observer = {.onCensus = [&](Args words) { census(each).onReport(words); }};
         Store(&observer).apply({.version = latestVersion}, request);
+        members.at(each).answer({request});
       }
       census(id).onAnswer(true);
       ++reports;
@@ -45,6 +47,11 @@ class Censuses : public testing::Test {
 
   std::string ask(std::string_view line) {
     return members[0].talk(asker, std::string(line) + "\n");
+  }
+
+  std::string askScript(std::string_view command, std::string_view channel) {
+    return members[0].talk(
+        asker, inResp({"EVAL", "return redis.call(ARGV[1], ARGV[2], 'x')", "0", command, channel}));
   }
 
   std::array<InProcessServer, 3> members = {};
@@ -68,6 +75,49 @@ TEST_F(Censuses, CountTheSubscribersOfAllMembers) {
   EXPECT_EQ(ask("publish a x\nspublish a x"), ":2\r\n:0\r\n");
   setView(0, false);
   EXPECT_EQ(ask("publish a x"), ":0\r\n");
+}
+
+TEST_F(Censuses, TellAScriptTheSameNumbersAlsoAfterASnapshot) {
+  EXPECT_EQ(askScript("publish", "abc"), ":0\r\n");
+  members[1].talk(*one, "psubscribe * a?c ab* abc [ab]bc abc* abcd* b* ab \"\"\nssubscribe abc\n");
+  members[2].talk(two, "client setname hidden\nsubscribe abc\npsubscribe a*\n");
+  exchange();
+  const std::string bytes = keyspace_support::savedBytes(members[0].store);
+  EXPECT_THAT(bytes, Not(HasSubstr("hidden")));
+  members[0].store = Store();
+  ASSERT_TRUE(keyspace_support::loadBytes(members[0].store, bytes));
+  EXPECT_EQ(askScript("publish", "abc"), ":8\r\n");
+  EXPECT_EQ(askScript("publish", "a*c"), ":3\r\n");
+  EXPECT_EQ(askScript("publish", ""), ":1\r\n");
+  EXPECT_EQ(askScript("spublish", "abc"), ":1\r\n");
+  members[1].talk(*one, "punsubscribe\n");
+  EXPECT_TRUE(census(1).holds(11));
+  exchange();
+  EXPECT_EQ(askScript("publish", "abc"), ":2\r\n");
+}
+
+TEST_F(Censuses, TellAScriptOfNoMemberThatTheLeaderHasLostUntilThatReportsAgain) {
+  members[2].talk(two, "subscribe a\n");
+  exchange();
+  census(2).setView({.self = 2});  // member 2 reports no more
+  census(0).setView({.self = 0, .others = {{1, true}, {2, false}}, .leads = true, .inStore = {2}});
+  exchange();
+  EXPECT_EQ(askScript("publish", "a"), ":0\r\n");
+  setView(2, true);
+  exchange();
+  EXPECT_EQ(askScript("publish", "a"), ":1\r\n");
+  census(0).setView({.self = 0, .others = {{1, true}}, .leads = true, .inStore = {2}});
+  EXPECT_EQ(exchange(), 2);
+  EXPECT_EQ(askScript("publish", "a"), ":1\r\n");
+}
+
+TEST_F(Censuses, FillTheStoreWhenTheVersionRisesEvenOfALoneMember) {
+  census(1).setView({.self = 1});
+  members[1].talk(*one, "subscribe a\n");
+  EXPECT_EQ(exchange(), 0);
+  census(1).setView({.self = 1, .isStored = true});
+  EXPECT_EQ(exchange(), 1);
+  EXPECT_EQ(askScript("publish", "a"), ":1\r\n");
 }
 
 TEST_F(Censuses, CountAMemberWhileTheLeaderReachesIt) {

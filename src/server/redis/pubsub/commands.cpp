@@ -12,8 +12,20 @@
 namespace raft::redis::pubsub {
 namespace {
 
-// The store knows no subscriber, and its reply must be the same on every member. Only a script gets
-// that reply, and libraries take 0 for "nobody listens".
+// Before version 7 the store knows no subscriber, and libraries take 0 for "nobody listens".
+std::uint64_t countReceivers(const WriteCall& call, Kind kind, std::string_view channel) {
+  RequestState& request = call.request;
+  if (!countsSubscribers(request.version)) return request.version.value >= 3 ? 1 : 0;
+  const SubscriberCounts& counts = call.data.subscribers;
+  if (kind == Kind::ShardChannel) return counts.ofName(shardChannelLetter, channel);
+  const std::uint64_t budget = request.work < maxWork ? maxStepsPerMatch : acl::maxCheapMatchSteps;
+  std::uint64_t steps = budget;
+  const std::uint64_t byPatterns = counts.byPatterns(channel, steps);
+  request.work += (budget - steps) * acl::workPerMatchStep;
+  return counts.ofName(channelLetter, channel) + byPatterns;
+}
+
+// Only a script gets the store's reply. A session counts for itself, under any version.
 template <Kind kind>
 void publish(const WriteCall& call) {
   const std::string_view channel = call.args[1];
@@ -27,7 +39,7 @@ void publish(const WriteCall& call) {
   if (const Observer* observer = call.request.observer) {
     (kind == Kind::Channel ? observer->onPublish : observer->onShardPublish)(channel, message);
   }
-  call.reply.integer(call.request.version.value >= 3 ? 1 : 0);
+  replyWithCount(call.reply, countReceivers(call, kind, channel));
 }
 
 // `verb` is "subscribe" or "unsubscribe". Sharded channels are counted apart.
@@ -69,6 +81,7 @@ void unsubscribe(RespSession& session, Args args, Reply& reply) {
     while (!own.empty()) leave(std::string(*own.begin()));
   }
   reportClient(session);
+  session.server().census.holdUntilReported(session.client.id);
 }
 
 template <Kind kind>

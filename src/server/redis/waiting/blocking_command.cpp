@@ -203,12 +203,13 @@ bool BlockingCommand::mustRunFirst(const Dataset& data) const {
   return false;
 }
 
-std::optional<Rejection> BlockingCommand::checkUser(const Dataset& data) const {
+std::optional<Rejection> BlockingCommand::checkUser(const Dataset& data,
+                                                    MachineVersion version) const {
   if (acl::isOfDefault(header_.user) && data.users.ofDefault.admits(header_.user))
     return std::nullopt;
   const std::vector<std::string_view> args(words_.begin(), words_.end());
   std::uint64_t work = 0;
-  return acl::checkCommand({data.users.findEnabled(header_.user).get(), header_.database},
+  return acl::checkCommand({data.users.findEnabled(header_.user).get(), header_.database, version},
                            *findCommand(args[0], latestVersion), args, work);
 }
 

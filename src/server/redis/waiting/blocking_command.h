@@ -54,7 +54,7 @@ class BlockingCommand {
   // Whether the store must see it before it waits: for a wrong type, or a new consumer.
   bool mustRunFirst(const Dataset& data) const;
   // Returns nothing if its user may run it.
-  std::optional<Rejection> checkUser(const Dataset& data) const;
+  std::optional<Rejection> checkUser(const Dataset& data, MachineVersion version) const;
   // Call it when the data is as new as the command. It fixes what the id `$` means.
   void beginWaiting(const Dataset& data);
 

@@ -65,7 +65,37 @@ void redeliver(const WriteCall& call, const Receipt& receipt) {
   isErrorReply(reply) ? call.reply.error(wrongType) : call.reply.integer(1);
 }
 
+// `targetOf` gives the new database of a pop, or nothing to forget it.
+void movePops(const WriteCall& call, const auto& targetOf) {
+  if (!parksEveryPop(call.request.version)) return;
+  const ParkedPops before = call.data.parked;
+  call.request.work += before.bytes();
+  for (std::uint64_t index = 0; index < before.size(); ++index) {
+    const Receipt receipt = before.at(index);
+    const std::string_view undo = before.find(receipt).value_or("");
+    if (undo.empty()) continue;
+    const auto from = static_cast<DatabaseIndex>(undo[0]);
+    const std::optional<DatabaseIndex> to = targetOf(from);
+    if (!to) call.data.parked.remove(receipt);
+    if (to && *to != from)
+      call.data.parked.add(receipt, std::string(1, static_cast<char>(*to)).append(undo.substr(1)));
+  }
+}
+
 }  // namespace
+
+void swapPops(const WriteCall& call, DatabaseIndex one, DatabaseIndex other) {
+  movePops(call, [&](DatabaseIndex from) {
+    if (from == one) return other;
+    return from == other ? one : from;
+  });
+}
+
+void dropPops(const WriteCall& call, std::optional<DatabaseIndex> only) {
+  movePops(call, [&](DatabaseIndex from) {
+    return only.value_or(from) == from ? std::nullopt : std::optional(from);
+  });
+}
 
 std::optional<Undo> parseUndo(std::string_view bytes) {
   std::vector<std::string_view> words;

@@ -31,6 +31,10 @@ struct Undo {
 // The words point into the bytes. Only a forged snapshot has an undo that is invalid.
 std::optional<Undo> parseUndo(std::string_view bytes);
 
+// From version 7 on, a parked pop shares the fate of its database. dropPops() takes one, or all.
+void swapPops(const WriteCall& call, DatabaseIndex one, DatabaseIndex other);
+void dropPops(const WriteCall& call, std::optional<DatabaseIndex> only);
+
 inline bool isOwnCommand(Args args, MachineVersion version) {
   return args[0].empty() && version.value >= 2;
 }

@@ -8,6 +8,7 @@
 namespace raft::redis {
 
 void Redelivery::review(const ParkedPops& parked, const ClusterView& cluster, Millis elapsed) {
+  using parking::Verdict;
   const std::map<Owner, Wait> before = std::exchange(waits_, {});
   for (std::uint64_t begin = 0, end = 0; begin < parked.size(); begin = end) {
     const Receipt oldest = parked.at(begin);
@@ -15,7 +16,8 @@ void Redelivery::review(const ParkedPops& parked, const ClusterView& cluster, Mi
     end = parked.endOf(owner);
     if (owner == self_) continue;
     Millis waited = 0;
-    if (cluster.inTrouble.contains(owner.member)) {
+    // Without redelivery, only that member knows what must return, so the leader waits for it.
+    if (cluster.redelivers && cluster.inTrouble.contains(owner.member)) {
       const auto found = before.find(owner);
       if (found != before.end() && found->second.oldest == oldest) {
         waited = found->second.time + elapsed;
@@ -26,7 +28,7 @@ void Redelivery::review(const ParkedPops& parked, const ClusterView& cluster, Mi
     if (owner.member != self_.member && !(cluster.leads && isGone)) continue;
     for (std::uint64_t index = end - std::min(end - begin, maxVerdictsPerRequest); index < end;
          ++index) {
-      settle(parked.at(index), parking::Verdict::Redeliver);
+      settle(parked.at(index), cluster.redelivers ? Verdict::Redeliver : Verdict::Release);
     }
   }
 }
@@ -50,7 +52,8 @@ Redelivery::Outcome Redelivery::onAnswer(std::string_view answer) {
     if (reply.empty()) break;
     due_.erase(receipt);
     if (isErrorReply(reply)) ++outcome.lost;
-    if (receipt.owner != self_ && reply == ":1\r\n") ++outcome.recovered[receipt.owner.member];
+    if (verdict == parking::Verdict::Redeliver && receipt.owner != self_ && reply == ":1\r\n")
+      ++outcome.recovered[receipt.owner.member];
   }
   return outcome;
 }

@@ -1,9 +1,11 @@
 // A member's decisions about the pops that the store has parked.
 //
 // A blocking pop removes its elements, and its reply can die with the member or the connection. So
-// with the setting `redelivery`, the store parks a copy under a receipt. The member releases that
-// copy when the client's TCP has acknowledged the reply, and else has the elements put back. What a
-// dead process has parked is put back by the member's next process, or by the leader.
+// the store parks a copy under a receipt, and the member has it put back if no client got it.
+//
+// With the setting `redelivery`, the member releases the copy when the client's TCP has acknowledged
+// the reply. What a dead process has parked is put back by the member's next process, or by the
+// leader. Without the setting, a copy returns only if its own process knows that it sent no reply.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -24,6 +26,7 @@ class Redelivery {
     bool leads = false;
     std::set<std::uint32_t> members = {};
     std::set<std::uint32_t> inTrouble = {};  // those that are silent, or tell of a problem
+    bool redelivers = true;
   };
   // What an answer has brought, for the member's log.
   struct Outcome {

@@ -175,7 +175,61 @@ TEST_F(Parking, TheLeaderDoesNotWaitForARemovedMember) {
   EXPECT_THAT(propose(two).recovered, ElementsAre(Pair(1, 1)));
 }
 
+TEST_F(Parking, WithoutTheSettingNoOtherProcessPutsAPopBack) {
+  run("RPUSH q a");
+  pop(one.open(), "BRPOP q 0");
+  const Redelivery::ClusterView cluster = {
+      .leads = true, .members = {1, 2}, .inTrouble = {1}, .redelivers = false};
+  Redelivery leader = process(2, 1);
+  for (int i = 0; i < 3; ++i) leader.review(parked(), cluster, redeliveryDelayMillis);
+  EXPECT_EQ(leader.takeRequest(), "");
+  Redelivery next = process(1, 8);
+  next.review(parked(), cluster, 0);
+  EXPECT_THAT(propose(next).recovered, IsEmpty());
+  EXPECT_EQ(parked().size(), 0U);
+  EXPECT_EQ(run("EXISTS q"), ":0\r\n");
+}
+
+TEST_F(Parking, APopFollowsASwapAndEndsWithAFlush) {
+  const auto keysAfter = [&](const std::string& line) {
+    run("FLUSHALL\nSELECT 1\nRPUSH q a");
+    const Receipt receipt = one.open();
+    pop(receipt, "BRPOP q 0", {.database = 1});
+    run(line);
+    one.settle(receipt, Verdict::Redeliver);
+    propose(one);
+    return std::pair(server.store.data().database(1).size(), server.store.data().keyCount());
+  };
+  EXPECT_THAT(keysAfter("SWAPDB 1 2"), Pair(0, 1));
+  EXPECT_THAT(keysAfter("SWAPDB 2 1\nSWAPDB 2 1\nSELECT 2\nFLUSHDB"), Pair(1, 1));
+  EXPECT_THAT(keysAfter("FLUSHDB"), Pair(0, 0));
+  EXPECT_THAT(keysAfter("FLUSHALL"), Pair(0, 0));
+  server.version = 6;
+  EXPECT_THAT(keysAfter("FLUSHALL"), Pair(1, 1));
+}
+
+TEST_F(Parking, ANewClusterRedeliversAndAnOlderOneKeepsItsSetting) {
+  server.service.version = [this] { return server.version; };
+  for (const auto& [first, value] : {std::pair(1U, "yes"), {5U, "no"}, {6U, "no"}, {7U, "yes"}}) {
+    server.store = Store();
+    server.version = first;
+    run("SET a 1\nDEL a");
+    server.version = latestVersion;
+    EXPECT_EQ(run("CONFIG GET redelivery"), inResp({"redelivery", value})) << first;
+    run("SET a 1");
+    EXPECT_EQ(run("CONFIG GET redelivery"), inResp({"redelivery", value})) << first;
+  }
+  server.store = Store();
+  run("CONFIG SET redelivery no");
+  Store loaded;
+  ASSERT_TRUE(loadBytes(loaded, savedBytes(server.store)));
+  server.store = loaded;
+  run("FLUSHALL");
+  EXPECT_EQ(run("CONFIG GET redelivery"), inResp({"redelivery", "no"}));
+}
+
 TEST_F(Parking, ASnapshotAndTheDigestHaveTheSettingsAndTheParkedPops) {
+  run("CONFIG SET redelivery no");
   run("RPUSH q a b");
   EXPECT_THAT(savedBytes(server.store), StartsWith("RLSTORE1"));
   const Receipt receipt = one.open();
@@ -204,7 +258,20 @@ TEST_F(Parking, ASnapshotAndTheDigestHaveTheSettingsAndTheParkedPops) {
 
 class ParkingWaiters : public testing::Test, protected waiters_support::FakeMember {};
 
-TEST_F(ParkingWaiters, OnlyAPopThatRemovesIsParkedAndOnlyWithTheSetting) {
+TEST_F(ParkingWaiters, WithoutTheSettingOnlyAPopThatGotNoReplyReturns) {
+  run({"CONFIG", "SET", "redelivery", "no"});
+  run({"RPUSH", "q", "a", "b"});
+  block(1, {"BRPOP", "q", "0"});
+  endAll();
+  block(2, {"BRPOP", "q", "0"});
+  failCall(waiters_support::Failure::Unknown);
+  EXPECT_THAT(released, ElementsAre(1));
+  EXPECT_THAT(abandoned, ElementsAre(2));
+  EXPECT_THAT(delivered, IsEmpty());
+}
+
+TEST_F(ParkingWaiters, Version6ParksOnlyAPopThatRemovesAndOnlyWithTheSetting) {
+  server.version = 6;
   run({"RPUSH", "q", "a", "b", "c"});
   block(1, {"BRPOP", "q", "0"});
   endAll();

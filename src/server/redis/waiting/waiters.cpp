@@ -69,7 +69,7 @@ void Waiters::onAnswer(ClientId client, std::string_view answer) {
     return waitOn(waiter);
   }
   if (waiter.ending != Ending::Left && !host_.hasLeft(client)) {
-    if (waiter.receipt) host_.deliver(client, *waiter.receipt, reply.size());
+    handOver(waiter, reply.size());
     return finish(waiter, answer);
   }
   if (waiter.receipt) {
@@ -78,6 +78,13 @@ void Waiters::onAnswer(ClientId client, std::string_view answer) {
     std::ranges::move(waiter.command.requestsToPutBack(reply), std::back_inserter(toPutBack_));
   }
   finish(waiter, {});
+}
+
+// Without redelivery, a reply that leaves this member counts as received.
+void Waiters::handOver(const Waiter& waiter, std::size_t replyBytes) {
+  if (!waiter.receipt) return;
+  waiter.redelivers ? host_.deliver(waiter.client, *waiter.receipt, replyBytes)
+                    : host_.release(*waiter.receipt);
 }
 
 void Waiters::onFailure(ClientId client, Failure failure, std::string_view reason) {
@@ -134,8 +141,9 @@ void Waiters::settle(Waiter& waiter, const Dataset* data) {
   if (waiter.ending == Ending::Unblocked) {
     return finish(waiter, command.answerWithError("UNBLOCKED client unblocked via CLIENT UNBLOCK"));
   }
-  if (const auto denied =
-          waiter.isCurrent && data != nullptr ? command.checkUser(*data) : std::nullopt) {
+  if (const auto denied = waiter.isCurrent && data != nullptr
+                              ? command.checkUser(*data, host_.version())
+                              : std::nullopt) {
     return finish(waiter, command.answerWithError(errorText(*denied)));
   }
   if (waiter.ending == Ending::Timeout && waiter.hasSeenEmpty) {
@@ -175,7 +183,10 @@ void Waiters::attempt(Waiter& waiter, const Dataset* data) {
   waiter.isAttempting = true;
   if (consumes) ++openPops_;
   queues_.claim(waiter.ticket, data);
-  const bool parks = waiter.command.removes() && data != nullptr && data->settings.redelivery;
+  waiter.redelivers = data != nullptr && data->redelivers(host_.version());
+  // A leader that lacks version 7 would put back what this member has delivered.
+  const bool parks =
+      waiter.command.removes() && (waiter.redelivers || parksEveryPop(host_.version()));
   waiter.receipt = parks ? std::optional(host_.openReceipt()) : std::nullopt;
   host_.attempt(waiter.client,
                 {.bytes = waiter.command.request(host_.requestDeadline(), waiter.receipt),

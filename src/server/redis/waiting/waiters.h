@@ -34,6 +34,8 @@ class Waiters {
     virtual Millis requestDeadline() const = 0;
     // The member's data, which may be stale. Null while it loads a snapshot.
     virtual const Dataset* data() const = 0;
+    // The version of that data.
+    virtual MachineVersion version() const = 0;
     // Whether the client has closed its side, or its connection has been closed.
     virtual bool hasLeft(ClientId client) const = 0;
 
@@ -52,6 +54,7 @@ class Waiters {
     // sends a reply of this size.
     virtual void deliver(ClientId client, const Receipt& receipt, std::size_t replyBytes) = 0;
     virtual void abandon(const Receipt& receipt) = 0;
+    virtual void release(const Receipt& receipt) = 0;  // the elements must never return
 
     // One of these ends each wait. They are as RespSession::complete() and RespSession::fail(). The
     // answer for a client that has left is empty.
@@ -111,6 +114,7 @@ class Waiters {
     std::uint64_t bytes = 0;
     Millis timeoutAt = never;
     std::optional<Receipt> receipt = {};  // from the last attempt, if that parks
+    bool redelivers = false;              // the setting, at that attempt
     Ending ending = Ending::None;
     bool isReading = false;
     bool isAttempting = false;
@@ -119,6 +123,7 @@ class Waiters {
     bool isBlocked = false;
   };
 
+  void handOver(const Waiter& waiter, std::size_t replyBytes);
   void settle(Waiter& waiter, const Dataset* data);
   void look(Waiter& waiter, const Dataset& data);
   void attempt(Waiter& waiter, const Dataset* data);

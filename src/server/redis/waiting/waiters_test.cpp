@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "redis/seeds_test_support.h"
+#include "redis/waiting/parking.h"
 #include "redis/waiting/waiters_test_support.h"
 
 namespace raft::redis::waiters_test {
@@ -128,6 +129,7 @@ TEST_F(Waiting, EachWayToFillAKeyWakes) {
 }
 
 TEST_F(Waiting, ElementsGoBackInTheirOrderWhenMemoryIsFull) {
+  server.version = 6;  // parks no pop by default
   const std::string large(batchBudgetBytes, 'x');
   const std::string select = inResp({"SELECT", "3"});
   run({"SELECT", "3"});
@@ -146,6 +148,7 @@ TEST_F(Waiting, ElementsGoBackInTheirOrderWhenMemoryIsFull) {
 }
 
 TEST_F(Waiting, MembersGoBackWithTheirScores) {
+  server.version = 6;
   run({"ZADD", "z", "0.1", "a", "2", "b", "3", "c", "inf", "d"});
   const std::string before = run({"ZRANGE", "z", "0", "-1", "WITHSCORES"});
   block(1, {"BZPOPMIN", "z", "0"});
@@ -194,7 +197,15 @@ TEST_F(Waiting, EachGroupHasItsOwnEntriesAndItsLossIsAnError) {
 // Elements are numbers that rise. Clients come, time out and leave; another member takes elements.
 class Crowd : public FakeMember {
  public:
-  explicit Crowd(std::uint64_t seed) : random_{.seed = seed} {}
+  explicit Crowd(std::uint64_t seed) : random_{.seed = seed} {
+    if (seed % 2 == 0) server.version = 6;
+  }
+
+  void abandon(const Receipt& receipt) override {
+    std::string request = beginRequest({});
+    parking::appendVerdict(request, receipt, parking::Verdict::Redeliver);
+    server.answer({request});
+  }
 
   void step() {
     const std::string key = randomKey();

@@ -76,6 +76,7 @@ class FakeMember : public Waiters::Host {
   Millis now() const override { return server.clock; }
   Millis requestDeadline() const override { return server.clock + 5000; }
   const Dataset* data() const override { return isLoading ? nullptr : &server.store.data(); }
+  MachineVersion version() const override { return server.version; }
   bool hasLeft(std::uint64_t client) const override { return left.contains(client); }
   void requestAdvance() override { wantsAdvance_ = true; }
   void read(Ticket ticket) override { reads.push_back(ticket); }
@@ -88,6 +89,7 @@ class FakeMember : public Waiters::Host {
     delivered.push_back(receipt.number);
   }
   void abandon(const Receipt& receipt) override { abandoned.push_back(receipt.number); }
+  void release(const Receipt& receipt) override { released.push_back(receipt.number); }
   void finish(std::uint64_t client, std::string_view answer) override {
     sessions_.at(client)->complete(answer, replies[client]);
     finished.push_back(client);
@@ -108,6 +110,7 @@ class FakeMember : public Waiters::Host {
   std::uint64_t receipts = 0;
   std::vector<std::uint64_t> delivered;
   std::vector<std::uint64_t> abandoned;
+  std::vector<std::uint64_t> released;
 
  private:
   Call takeCall() {

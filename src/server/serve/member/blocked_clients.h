@@ -33,6 +33,7 @@ class BlockedClients final : private redis::Waiters::Host {
   redis::Millis now() const override;
   redis::Millis requestDeadline() const override;
   const redis::Dataset* data() const override;
+  MachineVersion version() const override { return shared_.service.version(); }
   bool hasLeft(ClientId client) const override;
   void requestAdvance() override;
   void read(redis::Ticket ticket) override;
@@ -41,6 +42,7 @@ class BlockedClients final : private redis::Waiters::Host {
   redis::Receipt openReceipt() override { return deliveries_.open(); }
   void deliver(ClientId client, const redis::Receipt& receipt, std::size_t replyBytes) override;
   void abandon(const redis::Receipt& receipt) override { deliveries_.abandon(receipt); }
+  void release(const redis::Receipt& receipt) override { deliveries_.release(receipt); }
   void finish(ClientId client, std::string_view answer) override;
   void fail(ClientId client, bool mayHappen, std::string_view reason) override;
 

@@ -5,9 +5,9 @@
 
 namespace raft::serve {
 
-CensusReports::CensusReports(runtime::Member& member, redis::pubsub::Census& census,
+CensusReports::CensusReports(runtime::Member& member, redis::ServerContext& service,
                              std::function<void(std::function<void()>)> post)
-    : member_(member), census_(census) {
+    : member_(member), service_(service), census_(service.census) {
   census_.onChange = [this, post = std::move(post)] {
     if (std::exchange(isPosted_, true)) return;
     post([this] {
@@ -31,6 +31,9 @@ void CensusReports::tick() {
   }
   if (status.leader && status.leader != status.id) view.leader = status.leader->value;
   view.areDisksFull = std::ranges::count(status.alarms, Error::Code::NoRoom, &Alarm::code) != 0;
+  view.leads = status.leader == status.id;
+  view.isStored = redis::countsSubscribers(status.version);
+  if (const redis::Dataset* data = service_.data()) view.inStore = data->subscribers.members();
   // Before that, it may not know the members whose reports it has applied.
   if (mayReport_) census_.setView(std::move(view));
   // No event tells of the snapshot that a start has loaded.

@@ -12,7 +12,7 @@ class CensusReports {
  public:
   // `post` runs work later, on the loop. No such work, and no callback of the member, may run after
   // the destructor.
-  CensusReports(runtime::Member& member, redis::pubsub::Census& census,
+  CensusReports(runtime::Member& member, redis::ServerContext& service,
                 std::function<void(std::function<void()>)> post);
   CensusReports(const CensusReports&) = delete;
   ~CensusReports();
@@ -24,6 +24,7 @@ class CensusReports {
   void propose();
 
   runtime::Member& member_;
+  const redis::ServerContext& service_;
   redis::pubsub::Census& census_;
   bool hasSeenLeader_ = false;
   bool mayReport_ = false;

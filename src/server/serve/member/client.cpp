@@ -210,7 +210,7 @@ void ClientConnection::submit(redis::PendingRequest request) {
   if (request.mayBlock) {
     // Also while it waits, or a job that returns could go to the vanished machine once more.
     const redis::Dataset* data = shared_.service.data();
-    if (data != nullptr && data->settings.redelivery) connection_->watchPeer();
+    if (data != nullptr && data->redelivers(shared_.service.version())) connection_->watchPeer();
     isInBlockingCommand_ = true;
     return shared_.service.waiters->add(session_.client.id, request.bytes);
   }

@@ -9,8 +9,9 @@ namespace {
 
 using redis::parking::Verdict;
 
-redis::Redelivery::ClusterView clusterViewOf(const Status& status) {
-  redis::Redelivery::ClusterView view = {.leads = status.role == RoleName::Leader};
+redis::Redelivery::ClusterView clusterViewOf(const Status& status, const redis::Dataset& data) {
+  redis::Redelivery::ClusterView view = {.leads = status.role == RoleName::Leader,
+                                         .redelivers = data.redelivers(status.version)};
   for (const MemberStatus& member : status.members) {
     view.members.insert(member.id.value);
     const bool isWell = member.report && member.report->problem.empty() && !member.hasDiverged;
@@ -70,8 +71,7 @@ bool Deliveries::settleKnown(InTransit& replies) {
 
 void Deliveries::check(std::uint64_t client) {
   const auto found = inTransit_.find(client);
-  if (found == inTransit_.end()) return;
-  if (settleKnown(found->second)) inTransit_.erase(found);
+  if (found != inTransit_.end() && settleKnown(found->second)) inTransit_.erase(found);
   propose();
 }
 
@@ -87,7 +87,7 @@ void Deliveries::tick(const redis::Dataset* data) {
   if (data != nullptr && data->parked.size() != 0) {
     if (const Status status = member_.status(); status.leader) {
       redelivery_.setMember(status.id.value);
-      redelivery_.review(data->parked, clusterViewOf(status), tickInterval.count());
+      redelivery_.review(data->parked, clusterViewOf(status, *data), tickInterval.count());
     }
   }
   settleAll();

@@ -20,13 +20,17 @@ class Deliveries {
   Deliveries(Host& host, runtime::Member& member);
   Deliveries(const Deliveries&) = delete;
 
-  // Returns the receipt for a pop. If that may have parked anything, call track() or abandon().
+  // Returns the receipt for a pop. If that may have parked anything, call one of the next three.
   redis::Receipt open();
   // The pop's reply is among the first `end` bytes that this client's connection sends.
   void track(const redis::Receipt& receipt, std::uint64_t client,
              std::shared_ptr<runtime::Stream> connection, std::uint64_t end);
   // No client gets the pop's reply.
   void abandon(const redis::Receipt& receipt);
+  // The pop's elements must never return. The store learns that with the next pop, or tick.
+  void release(const redis::Receipt& receipt) {
+    redelivery_.settle(receipt, redis::parking::Verdict::Release);
+  }
 
   // Settles the pops of this client whose fate is known.
   void check(std::uint64_t client);

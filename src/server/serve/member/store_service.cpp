@@ -124,7 +124,7 @@ void StoreService::prepareWaiting() {
 
 void StoreService::prepareThreads() {
   const auto post = [this](std::function<void()> work) { host_->post(std::move(work)); };
-  census_ = std::make_unique<CensusReports>(*shared_.member, shared_.service.census, post);
+  census_ = std::make_unique<CensusReports>(*shared_.member, shared_.service, post);
   backups_ = std::make_unique<BackupStreams>(
       post, [this](const wal::BackupHeader& header) { noteBackup(header); });
   shared_.backups = backups_.get();
