@@ -25,8 +25,8 @@ async function showsHealthyCluster(page, [leader, own, other], client) {
   await write(client, "a", 40);
   await rowOf(page, other).filter({ hasText: /term \d+\s*0\s*[\d.]+ .iB\s*[\d.]+ .iB free/ })
     .waitFor();
-  await rowOf(page, other).getByText("supports version 6").waitFor();
-  await page.locator("#version").getByText("Version 6 is in force.").waitFor();
+  await rowOf(page, other).getByText("supports version 7").waitFor();
+  await page.locator("#version").getByText("Version 7 is in force.").waitFor();
   await page.locator("#ring .leader").waitFor();
   for (const member of [leader, own, other]) {
     await rowOf(page, member).getByText(`clients: ${member.clients}`).waitFor();
@@ -35,7 +35,7 @@ async function showsHealthyCluster(page, [leader, own, other], client) {
   }
   assert.equal(await rowOf(page, other).getByRole("link").getAttribute("href"), other.url);
   for (const figure of [/survives1 more failure3 of 3 voters up, 2 needed/, /^Keys40in/,
-    /^Memory[\d.]+ .iBdata: [\d.]+ KiB/, /^Clients1at/, /^Release\d+\.\d+\.\d+version 6/]) {
+    /^Memory[\d.]+ .iBdata: [\d.]+ KiB/, /^Clients1at/, /^Release\d+\.\d+\.\d+version 7/]) {
     await showsFigure(page, figure);
   }
   for (const curve of ["Commands", "Latency", "Sync time"]) {
@@ -65,7 +65,7 @@ async function showsUnknownStore(page, { url }) {
   await showsFigure(page, /^Keysnot known yet/);
   await showsFigure(page, /^Memory[\d.]+ .iBdata: not known yet$/);
   await page.getByText(/^last \d+ · which of them are committed is not known yet$/).waitFor();
-  await showsFigure(page, /^Release.*version 6 in force/);
+  await showsFigure(page, /^Release.*version 7 in force/);
   assert.doesNotMatch(await (await fetch(`${url}metrics`)).text(), /^raftlab_(keys|data_\w+) /m);
 }
 

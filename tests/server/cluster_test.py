@@ -23,7 +23,7 @@ class Story(ClusterProgram):
         """The run, the ports by member, and the leader's number."""
         run, members = self.start("--port", self.ports(3), *STEADY, stdin=subprocess.PIPE)
         leader = int(self.said(run, r"Member (\d) becomes leader")[1])
-        self.said(run, "Version 6 is in force")
+        self.said(run, "Version 7 is in force")
         return run, {number: port for number, (port, _) in members.items()}, leader
 
     def test_it_tells_the_way_of_a_rare_write_without_its_key_and_value(self):
@@ -44,7 +44,7 @@ class Story(ClusterProgram):
     def test_it_only_counts_frequent_writes_and_tells_the_next_rare_one(self):
         port = self.ports(1)
         run, _ = self.start("--servers", 1, "--port", port)
-        self.said(run, "Version 6 is in force")
+        self.said(run, "Version 7 is in force")
         with Client(port) as client:
             for count in range(1, 101):
                 self.assertEqual(client.call("INCR", "x"), count)
@@ -110,7 +110,7 @@ class Story(ClusterProgram):
         until(lambda: "A program that does not support it can no longer be a member." in words(),
               "a long sentence")
         self.assertLessEqual(max(map(len, shown.decode().splitlines())), 50)
-        self.assertRegex(shown.decode(), r"\n\d\d:\d\d:\d\d\.\d{3}  Version 6 .*\n {14}\w")
+        self.assertRegex(shown.decode(), r"\n\d\d:\d\d:\d\d\.\d{3}  Version 7 .*\n {14}\w")
 
 
 class Flags(ClusterProgram):

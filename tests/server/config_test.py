@@ -13,13 +13,13 @@ class Settings(ServerTest):
     def test_all_members_have_them_and_tell_them_without_a_leader(self):
         cluster = self.cluster(*PATIENT)
         leader, (one, other) = cluster.leader(), cluster.followers()
-        self.assertEqual(settings(one), ["", "no"])
-        self.assertEqual(one.call("CONFIG", "SET", "Redelivery", "YES", EVENTS, "EKx$"), "OK")
-        self.assertEqual(settings(one), ["$xKE", "yes"])
-        until(lambda: settings(other) == ["$xKE", "yes"], "the settings at another member")
+        until(lambda: settings(one) == ["", "yes"], "the defaults of the latest version")
+        self.assertEqual(one.call("CONFIG", "SET", "Redelivery", "NO", EVENTS, "EKx$"), "OK")
+        self.assertEqual(settings(one), ["$xKE", "no"])
+        until(lambda: settings(other) == ["$xKE", "no"], "the settings at another member")
         leader.kill()
         one.kill()
-        self.assertEqual(settings(other), ["$xKE", "yes"])
+        self.assertEqual(settings(other), ["$xKE", "no"])
 
     def test_a_mistake_changes_nothing(self):
         member = self.single(*PATIENT)
@@ -27,13 +27,13 @@ class Settings(ServerTest):
                 "maxclients 1": "'maxclients' is unknown, or a flag of each member",
                 f"{EVENTS} KEq": "Invalid event class character",
                 f"{EVENTS} KEm": "no events of key misses",
-                "redelivery no": "duplicate parameter",
+                "redelivery yes": "duplicate parameter",
                 EVENTS: "syntax error"}.items():
-            self.assertIn(error, member.call("CONFIG", "SET", "redelivery", "yes", *words.split()))
+            self.assertIn(error, member.call("CONFIG", "SET", "redelivery", "no", *words.split()))
         self.assertIn("'yes' or 'no'", member.call("CONFIG", "SET", "redelivery", "1"))
         self.assertIn("not allowed from script",
-                      member.call("EVAL", "redis.call('config', 'set', 'redelivery', 'yes')", 0))
-        self.assertEqual(settings(member), ["", "no"])
+                      member.call("EVAL", "redis.call('config', 'set', 'redelivery', 'no')", 0))
+        self.assertEqual(settings(member), ["", "yes"])
 
     def test_they_need_version_2(self):
         member = self.single("--max-version", 1, *PATIENT)

@@ -40,7 +40,37 @@ def texts_until_closed(client):
     return got
 
 
+def heard_by_script(member):
+    return member.call("EVAL", "return redis.call('publish', 'news', 'x')", 0)
+
+
 class Promises(WatchedTest):
+    def test_a_script_learns_how_many_listen(self):
+        cluster = self.cluster(*PATIENT)
+        leader, (one, other) = cluster.leader(), cluster.followers()
+        self.assertEqual(heard_by_script(leader), 0)
+        for _ in range(20):
+            listener = subscriber(one)
+            self.assertEqual(heard_by_script(other), 1)
+            self.assertEqual(texts(listener, 1), ["x"])
+            self.assertEqual(listener.call("UNSUBSCRIBE", "news"), ["unsubscribe", "news", 0])
+            self.assertEqual(heard_by_script(other), 0)
+        listeners = [subscriber(each) for each in cluster]
+        self.assertEqual(heard_by_script(one), len(listeners))
+        leader.kill()
+        until(lambda: heard_by_script(one) == 2, "the end of the dead member's subscriber")
+        self.assertEqual(heard_by_script(leader.start()), 2)
+
+    def test_a_script_at_a_lone_member_counts_none_of_its_earlier_process(self):
+        member = self.single(*PATIENT)
+        for end in (member.kill, member.stop):
+            with subscriber(member):
+                self.assertEqual(heard_by_script(member), 1)
+                self.assertIsInstance(member.call("RAFT", "SNAPSHOT"), int)
+                end()
+            member.start()
+            until(lambda: heard_by_script(member) == 0, "the new process's report")
+
     def test_all_members_deliver_one_order_through_a_failover(self):
         cluster = self.cluster(*PATIENT)
         leader, followers = cluster.leader(), cluster.followers()

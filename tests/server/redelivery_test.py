@@ -1,4 +1,4 @@
-"""With the setting `redelivery`, no element of a blocking pop dies with a member or a connection.
+"""By default, no element of a blocking pop dies with a member or a connection.
 
 The classes with twenty kills print how many jobs were lost, and how many ran twice.
 """
@@ -36,8 +36,8 @@ def parked(member):
     return int(member.info("memory")["parked_pops"])
 
 
-def turn_on(member):
-    until(lambda: member.call("CONFIG", "SET", "redelivery", "yes") == "OK", "version 2")
+def turn_off(member):
+    until(lambda: member.call("CONFIG", "SET", "redelivery", "no") == "OK", "version 2")
 
 
 class Replies(RescueTest):
@@ -56,7 +56,6 @@ class Replies(RescueTest):
         self.assertEqual(member.call("EXISTS", "jobs"), 0)
 
     def deliver_twenty(self, member):
-        turn_on(member)
         member.call("RPUSH", "jobs", *range(20))
         workers = [member.client() for _ in range(20)]
         for worker in workers:
@@ -72,7 +71,6 @@ class Replies(RescueTest):
 
 class OneReply(Replies):
     def check_connections(self, member):
-        turn_on(member)
         client = self.stall(member)
         self.assertEqual(client.read().plain(), ["jobs", LARGE])
         until(lambda: parked(member) == 0, "the release")
@@ -94,7 +92,6 @@ class OneReply(Replies):
 
     def test_a_restart_puts_it_back_from_the_log_or_a_snapshot(self):
         member = self.single(*PATIENT)
-        turn_on(member)
         for has_snapshot in (False, True):
             self.stall(member)
             if has_snapshot:
@@ -125,7 +122,6 @@ class OneReply(Replies):
 
     def test_a_backup_has_it(self):
         member = self.single(*PATIENT)
-        turn_on(member)
         self.stall(member)
         backup = self.folder / "backup"
         self.expect(run("admin", "--server", f"127.0.0.1:{member.port}", "backup", backup), 0)
@@ -134,13 +130,32 @@ class OneReply(Replies):
     def test_the_leader_puts_it_back_for_a_silent_member(self):
         members = self.cluster(*PATIENT)
         silent, other = members.followers()
-        turn_on(silent)
         client = self.stall(silent)
         with paused(silent):
             self.await_return(other)
         # That is the price: the job runs twice.
         self.assertEqual(client.read().plain(), ["jobs", LARGE])
         self.assertEqual(silent.call("EXISTS", "jobs"), 0)
+
+
+class WithoutRedelivery(Replies):
+    def test_a_pop_that_gets_unknown_goes_back(self):
+        members = self.cluster("--timeout", "1s", "--election-timeout", "2s")
+        turn_off(members[0])
+        for push, pop in (("RPUSH", "list", "job"), "BRPOP"), (("ZADD", "set", 1, "job"), "BZPOPMIN"):
+            leader, followers = members.leader(), members.followers()
+            self.assertEqual(leader.call(*push), 1)
+            with paused(*followers):
+                self.assertRegex(leader.call(pop, push[1], 0), "^-UNKNOWN")
+            until(lambda: leader.call("SET", "after", 1) == "OK", "a write after the pop")
+            self.assertEqual(followers[0].call(pop, push[1], PATIENCE - 1)[1], "job")
+
+    def test_a_crash_repeats_no_job(self):
+        member = self.single(*PATIENT)
+        turn_off(member)
+        self.deliver_twenty(member)
+        member.kill()
+        self.expect_none_returns(member.start())
 
 
 @mark(sanitizers=False)
@@ -163,7 +178,6 @@ class WithoutSiocoutq(Replies):
 class VanishedMachine(Replies):
     def test_its_job_returns(self):
         member = self.single(*PATIENT)
-        turn_on(member)
         workers = [member.client() for _ in range(10)]
         for worker in workers:
             worker.send(encode("BRPOP", "jobs", 0))
@@ -214,8 +228,8 @@ class TwentyKills:
         self.await_no_keys([self.queue])
 
     def lost_jobs(self, redelivery):
-        if redelivery:
-            turn_on(self.home)
+        if not redelivery:
+            turn_off(self.home)
         self.enqueue_all()
         workers = [self.start_worker() for self.home in self.members]
         for _, member in zip(self.JOBS[::self.ROUND], itertools.cycle(self.members)):

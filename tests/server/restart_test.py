@@ -2,7 +2,7 @@
 import json
 
 from server.support.files import (backup_with_version, change_snapshot, with_format,
-                                  with_version_7)
+                                  with_version_8)
 from server.support.http import WatchedTest, get, metrics
 from server.support.rescue import RescueTest, inspected, logged, run
 from server.support.servers import PATIENT, encode
@@ -109,7 +109,7 @@ class Versions(WatchedTest, RescueTest):
         free.start()
         held.start("--max-version", 1)
         self.assertEqual(free.call("SET", "x", 1), "OK")
-        self.shows(free, {"raftlab_version_in_force": 1, "raftlab_known_version": 6,
+        self.shows(free, {"raftlab_version_in_force": 1, "raftlab_known_version": 7,
                           'raftlab_member_known_version{member="2"}': 6,
                           'raftlab_member_allowed_version{member="2"}': 1,
                           'raftlab_member_allowed_version{member="1"}': 6})
@@ -118,21 +118,21 @@ class Versions(WatchedTest, RescueTest):
                          r" 6, held at 1 +\S+\n\nVersion 1 is in force\. .*[Mm]ember 2 ")
         self.assertRegex(json.loads(get(free, "/page.json")[1])["whyNotRaised"], "[Mm]ember 2 ")
         status, info = status_of(free), free.info()
-        self.assertEqual((status["version"], status["knownVersion"]), (1, 6))
+        self.assertEqual((status["version"], status["knownVersion"]), (1, 7))
         self.assertEqual([(each["knownVersion"], each["allowedVersion"])
                           for each in status["members"]], [(6, 6), (6, 1)])
-        self.assertEqual((info["raft_version"], info["raft_known_version"]), ("1", "6"))
-        self.assertIn("known_version=6,allowed_version=1", info["raft_member2"])
+        self.assertEqual((info["raft_version"], info["raft_known_version"]), ("1", "7"))
+        self.assertIn("known_version=7,allowed_version=1", info["raft_member2"])
 
         held.stop()
         self.assertEqual(inspected(held.data)[1]["version"], 1)
         held.start()
         for member in (free, held):
-            self.shows(member, {"raftlab_version_in_force": 6})
+            self.shows(member, {"raftlab_version_in_force": 7})
         self.assertEqual((free.call("SETBIT", "bits", 1, 1), held.call("GETBIT", "bits", 1)),
                          (0, 1))
         held.stop()
-        self.expect(run("inspect", held.data), 0, "Version: 6")
+        self.expect(run("inspect", held.data), 0, "Version: 7")
         self.assertEqual(held.start("--max-version", 1).call("GETBIT", "bits", 1), 1)
 
     def test_the_first_command_of_a_new_cluster_may_be_of_version_2(self):
@@ -176,12 +176,12 @@ class Versions(WatchedTest, RescueTest):
         self.assertEqual(first.call("SETBIT", "bits", 1, 1), 0)
         first.stop()
         first.start()  # now its log begins after the snapshot
-        change_snapshot(first.data, with_version_7)
+        change_snapshot(first.data, with_version_8)
         joiner = self.member("--wait-for-add", *PATIENT).start()
         joiner.run.asked_to_end = True
         first.client().send(encode("RAFT", "ADD", joiner.peer))
         self.assertEqual(joiner.run.child.wait(PATIENCE), 2)
-        logged(joiner, "Upgrade to a release that supports version 7")
+        logged(joiner, "Upgrade to a release that supports version 8")
         first.kill()
         refusals = (first.command[1:], 2), (("recover", "--yes", "--data", first.data), 1)
         self.check_newer(first.data, *refusals)

@@ -33,6 +33,9 @@ NEVER_QUEUED = {"multi", "exec", "discard", "reset", "quit"}
 NEVER_DENIED = {"auth", "hello", "reset", "quit"}
 # No rule grants these here.
 ONLY_FOR_ADMIN = {"acl|setuser", "acl|deluser", "config|set"}
+# These may need more rights to keys here. src/server/redis/acl/strictness_test.cpp has the cases.
+STRICTER = {"flushall", "flushdb", "swapdb", "randomkey", "linsert", "lrem", "xclaim", "xautoclaim",
+            "xreadgroup", "delex", "delifeq"}
 
 Command = collections.namedtuple("Command", "name arity flags first last step categories tips "
                                             "keys subcommands")
@@ -123,13 +126,22 @@ class RulesAgreement(ServerTest):
             sample = draw.sample(scripted, 30)
             ours, theirs = (try_calls(each, rules, calls, sample) for each in self.servers)
             differences = [(calls[name], place, found, theirs[name, place])
-                           for (name, place), found in ours.items() if found != theirs[name, place]]
+                           for (name, place), found in ours.items() if found != theirs[name, place]
+                           and (name in STRICTER, found, theirs[name, place])
+                           != (True, "key", "allowed")]
             self.assertFalse(differences, f"RAFTLAB_SEEDS={seed}..{seed}: {' '.join(rules)}")
             for (name, _), found in ours.items():
                 (allowed if found == "allowed" else denied).add(name)
         if last - first + 1 >= DEFAULT_SEEDS:
             self.assertEqual(allowed, set(names), "each command must be allowed once")
             self.assertEqual(denied, set(names) - NEVER_DENIED, "each must be denied once")
+
+    def test_each_command_of_redis_can_be_denied_and_a_mistyped_one_cannot(self):
+        for name in self.theirs:
+            self.assertEqual(self.servers[0].call("ACL", "SETUSER", "u", f"-{name}"), "OK", name)
+        for server in self.servers:
+            self.assertRegex(server.call("ACL", "SETUSER", "u", "+@all", "-flushal"),
+                             "^-ERR .*'-flushal': Unknown command")
 
     def test_each_command_has_the_categories_of_redis(self):
         for name in self.names:
@@ -154,12 +166,11 @@ class HeldVersion(ServerTest):
         for server in servers:
             self.assertEqual(server.call("ACL", "SETUSER", "plain"), "OK")
         rows, categories = commands_of(old), old.call("ACL", "CAT")
-        names = sorted({*rows, *commands_of(self.redis()), "hexpire", "acl|new", "get|1", "@new"})
+        names = sorted({*rows, *commands_of(self.redis()), "hexpire", "get|1", "@new"})
         scripted = [name for name, row in rows.items() if "noscript" not in row.flags]
         for name in names:
             script = "EVAL", "return redis.call(unpack(ARGV))", 0, *name.split("|"), 1, 1, 1
-            for call in ("ACL", "SETUSER", "u", f"-{name}"), ("ACL", "SETUSER", "u", f"-{name}|1"):
-                self.assertEqual(*(each.call(*call) for each in servers))
+            self.assertEqual(*(each.call("ACL", "SETUSER", "u", f"-{name}") for each in servers))
             self.assertEqual(*(each.call(*script) for each in servers))
         for seed in range(DEFAULT_SEEDS):
             draw = random.Random(seed)

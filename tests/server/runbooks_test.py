@@ -47,7 +47,7 @@ class Runbooks(Upgrader):
         self.ask("db1", "--no-auth-warning -a $(cat admin-password) config set maxmemory 500000000",
                  "OK")
         self.settings = {host: self.settings_of(host) for host in MEMBERS}
-        self.writes, self.version, self.moments = 0, 5, {}
+        self.writes, self.version, self.moments = 0, 6, {}
         self.check()
         procedures = [self.renew, self.finish_upgrade, self.replace, self.back_up, self.undo,
                       self.restore, self.drill]
@@ -91,13 +91,13 @@ class Runbooks(Upgrader):
     def begin_upgrade(self):
         self.install_pinned()
         for each in self.settings.values():
-            each.add("max-version = 5")
+            each.add("max-version = 6")
 
     def finish_upgrade(self):
         self.roll_back_and_finalize()
-        self.version = 6
+        self.version = 7
         for each in self.settings.values():
-            each.remove("max-version = 5")
+            each.remove("max-version = 6")
 
     def replace(self):
         self.follow(OPERATING["Replace a member"])

@@ -106,7 +106,7 @@ class OneMember(ServerTest):
 class ThreeMembers(ServerTest):
     def start(self, *flags):
         cluster = self.cluster(*PATIENT, *flags)
-        until(lambda: all(each.info()["raft_version"] == "6" for each in cluster), "version 6")
+        until(lambda: all(each.info()["raft_version"] == "7" for each in cluster), "version 7")
         return cluster
 
     def test_a_failover_disturbs_no_client_of_another_member(self):

@@ -20,6 +20,7 @@ struct Saved final : SnapshotSink {
 class Corruption : public testing::Test {
  protected:
   void SetUp() override {
+    server.version = 2;  // the lowest that the tests save
     server.talk(session, "SET owner alice\nRPUSH list a b\nHSET hash f v\nSCRIPT LOAD return\n");
   }
 

@@ -77,11 +77,11 @@ TEST_F(Eviction, AnInvalidSettingChangesNothing) {
   for (const std::string pair :
        {"maxmemory -1", "maxmemory 1.5gb", "maxmemory 1025gb", "maxmemory ''", "maxmemory mb",
         "maxmemory-policy lru", "maxmemory-policy allkeys-lru", "maxmemory-databases 16"}) {
-    EXPECT_THAT(in(0, "CONFIG SET redelivery yes " + pair), StartsWith("-ERR CONFIG SET failed"));
+    EXPECT_THAT(in(0, "CONFIG SET redelivery no " + pair), StartsWith("-ERR CONFIG SET failed"));
   }
   context.version = 3;
   EXPECT_THAT(in(0, "CONFIG SET maxmemory 1"), HasSubstr("are notify-keyspace-events and"));
-  EXPECT_EQ(store.data().settings, ClusterSettings());
+  EXPECT_EQ(store.data().settings, ClusterSettings{.redelivery = true});
 }
 
 TEST_F(Eviction, EachPolicyKeepsTheLimitAndAllOtherDatabases) {

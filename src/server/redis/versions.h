@@ -20,8 +20,8 @@
 //       `.since = 6`, deadlines of hash fields, and the options of Redis 7.4
 //   7   switches redelivery on in a new cluster; lets parked pops follow a flush or a swap; counts
 //       subscribers for scripts; refuses new deadlines of fields and longer names at full memory,
-//       and frees expired keys within a pipeline there; demands the rights of trait::showsValue and
-//       trait::onAllKeys, and lists only the keys that a user's patterns match
+//       and frees expired keys within a pipeline there; demands `showsValue` and
+//       `needsOfAllKeys` of the rows, and lists only the keys that a user's patterns match
 //
 // A released version never changes: not its commands, options, prices or words. The recorded logs
 // in tests/released/ guard that.

@@ -45,11 +45,11 @@ def change_snapshot(folder, change):
     file.write_bytes(header + with_checksum(changed, seed))
 
 
-def with_version_7(state):
-    """Takes a state of version 6, which ends its header (src/core/machine/replicated.cpp)."""
+def with_version_8(state):
+    """Takes a state of version 7, which ends its header (src/core/machine/replicated.cpp)."""
     last = 3 + int.from_bytes(state[:4], "little")
-    assert state[last] == 6
-    return state[:last] + b"\7" + state[last + 1:]
+    assert state[last] == 7
+    return state[:last] + b"\x08" + state[last + 1:]
 
 
 def backup_with_version(data, version):

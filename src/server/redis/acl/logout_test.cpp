@@ -88,6 +88,8 @@ TEST_F(Logouts, AGuestSubscribesWhileDefaultIsOff) {
 
 TEST_F(Logouts, AMemberThatLagsServesTheAdminAndPutsJobsBack) {
   server.service.adminPasswords = {"root"};
+  server.version = 6;  // parks no pop by default
+  server.store = Store(&observer);
   run({"RPUSH", "a", "job"});
   block(1, {"BLPOP", "a", "0"});
   left.insert(1);

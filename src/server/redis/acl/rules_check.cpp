@@ -1,13 +1,11 @@
 // Decides whether rules allow a command. Where its words do not say which keys or database they
 // mean, the command passes, and its handler refuses it.
 #include <algorithm>
-#include <ranges>
 #include <utility>
 
 #include "redis/acl/catalog.h"
 #include "redis/acl/rules.h"
 #include "redis/commands/command.h"
-#include "redis/commands/doubles.h"
 #include "redis/commands/glob.h"
 #include "redis/commands/sort.h"
 #include "redis/commands/streams_read.h"
@@ -46,21 +44,6 @@ bool onlyGetsFields(Args words) {
   return true;
 }
 
-bool showsValue(const CommandSpec& command, Args args) {
-  const auto compares = [](std::string_view word) {
-    return equalsIgnoreCase(word.substr(0, 2), "if");
-  };
-  const auto isNoScore = [](std::string_view word) { return !parseDouble(word); };
-  const auto isIncr = [](std::string_view word) { return equalsIgnoreCase(word, "incr"); };
-  switch (command.operands) {
-    case Operands::Set: return std::ranges::any_of(args.subspan(3), compares);
-    case Operands::DeleteIf: return args.size() > 2;
-    case Operands::AddScores:
-      return std::ranges::any_of(args.subspan(2) | std::views::take_while(isNoScore), isIncr);
-    default: return command.hasTrait(trait::showsValue);
-  }
-}
-
 Access accessToFirstKey(const CommandSpec& command, Args args) {
   const auto isGet = [](std::string_view word) { return equalsIgnoreCase(word, "get"); };
   if (command.operands == Operands::Set && std::ranges::any_of(args.subspan(3), isGet)) {
@@ -83,7 +66,8 @@ Args movableKeysOf(Operands operands, const KeyRange& range, Args args) {
 // Returns null if all keys are allowed.
 const std::string_view* findDeniedKey(const Rules& rules, const CommandSpec& command, Args args,
                                       MachineVersion version, std::uint64_t& steps) {
-  const bool needsBoth = guardsAllData(version) && showsValue(command, args);
+  const bool needsBoth =
+      guardsAllData(version) && command.showsValue != nullptr && command.showsValue(args);
   Access needed = needsBoth ? Access::ReadWrite : accessToFirstKey(command, args);
   const Access ofOthers = needsBoth ? Access::ReadWrite : command.needs.otherKeys;
   const auto allowsNext = [&](std::string_view key) {
@@ -167,9 +151,9 @@ std::optional<Denial> check(const Rules& rules, const CommandSpec& command, Args
   if (!allowsDatabases(rules, command, args, database)) return Denial{Reason::Database, entry.name};
   if (!rules.commands[entry.index]) return Denial{Reason::Command, entry.name};
   const auto grantsAll = [&](const Pattern& pattern) {
-    return pattern.text == "*" && grants(pattern, command.needs.firstKey);
+    return pattern.text == "*" && grants(pattern, command.needsOfAllKeys.value_or(Access::None));
   };
-  if (guardsAllData(version) && command.hasTrait(trait::onAllKeys) &&
+  if (guardsAllData(version) && command.needsOfAllKeys &&
       std::ranges::none_of(rules.keys, grantsAll))
     return Denial{Reason::Key, entry.name, "*"};
 

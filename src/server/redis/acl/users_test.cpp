@@ -215,6 +215,9 @@ TEST_F(NamedUsers, BlockedAndParkedPopsEndWithTheirRight) {
 }
 
 TEST_F(NamedUsers, AJobGoesBackWhenItsUserIsOff) {
+  server.version = 6;  // parks no pop by default
+  server.store = Store(&observer);
+  byAdmin("ACL SETUSER ann on >secret ~a* +@all");
   run({"RPUSH", "a", "job"});
   block(1, {"BLPOP", "a", "0"}, "AUTH ann secret\n");
   left.insert(1);
@@ -254,6 +257,8 @@ TEST_F(NamedUsers, HaveALimit) {
 }
 
 TEST_F(NamedUsers, TheAuditNamesUserAndAddress) {
+  byAdmin("ACL SETUSER ann allkeys");
+  audit.clear();
   byAnn("SET a 1\nFLUSHDB\nFLUSHALL\nMULTI\nSWAPDB 0 1\nEXEC");
   byAdmin("GET a\nEVAL \"redis.call('flushall')\" 0\nCONFIG SET maxmemory default\nFLUSHDB x");
   EXPECT_THAT(audit,

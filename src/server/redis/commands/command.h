@@ -167,6 +167,8 @@ constexpr KeyRange twoKeys = {.first = 1, .last = 2, .step = 1};
 constexpr KeyRange allKeys = {.first = 1, .last = -1, .step = 1};
 constexpr KeyRange keyValuePairs = {.first = 1, .last = -1, .step = 2};
 
+constexpr bool inEachCall(Args) { return true; }
+
 class RespSession;
 
 // A row of the command table.
@@ -221,6 +223,10 @@ struct CommandSpec {
   // For a read whose time grows with the data: about how many bytes of it the call visits, as
   // Item::bytes() counts them. It only decides where the read runs, so it is not stored data.
   std::uint64_t (*visitedBytes)(Args, const Keyspace&) = nullptr;
+  // From version 7 on, these two add to `needs`, beyond Redis. A call that tests or returns a value
+  // which it changes needs both rights. A command that reaches any key needs a pattern `*`.
+  bool (*showsValue)(Args) = nullptr;
+  std::optional<Access> needsOfAllKeys = {};
 
   bool has(Flag flag) const { return (flags & flag) != 0; }
   bool hasTrait(int trait) const { return (traits & trait) != 0; }

@@ -114,6 +114,11 @@ Parsed<Addition> parseAddition(Args words, bool increments) {
   return addition;
 }
 
+bool zaddReturnsScore(Args args) {
+  const Parsed<Addition> addition = parseAddition(args.subspan(2), false);
+  return addition && addition->increments;
+}
+
 // Returns nothing if the options leave the member alone. An increment may give a NaN.
 std::optional<double> newScore(const Addition& addition, double given, std::optional<double> old) {
   if (old ? addition.onlyNew : addition.onlyExisting) return std::nullopt;
@@ -233,12 +238,12 @@ constexpr auto memberRows = std::to_array<CommandSpec>({
      .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,
      .keys = oneKey,
      .needs = {"write sortedset fast", Access::Write},
-     .operands = Operands::AddScores,
      .traits = trait::quick,
      .handler = zadd,
      .summary = "Adds members to a sorted set, or changes their scores.",
      .syntax = "zset [NX|XX|[XX] (GT|LT)] [CH] (INCR float member|(float member)...)",
-     .since = 2},
+     .since = 2,
+     .showsValue = zaddReturnsScore},
     {.name = "zincrby",
      .arity = 4,
      .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::Fast,

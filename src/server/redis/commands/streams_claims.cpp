@@ -206,22 +206,22 @@ constexpr auto claimRows = std::to_array<CommandSpec>({
      .flags = CommandSpec::Write | CommandSpec::Fast,
      .keys = oneKey,
      .needs = {"write stream fast", Access::Write},
-     .traits = trait::showsValue,
      .handler = xclaim,
      .summary = "Gives pending entries to another consumer.",
      .syntax = "stream group consumer idle id... [IDLE idle|TIME unixmillis] [RETRYCOUNT count] "
                "[FORCE] [JUSTID] [LASTID id]",
-     .since = 2},
+     .since = 2,
+     .showsValue = inEachCall},
     {.name = "xautoclaim",
      .arity = -6,
      .flags = CommandSpec::Write | CommandSpec::Fast,
      .keys = oneKey,
      .needs = {"write stream fast", Access::Write},
-     .traits = trait::showsValue,
      .handler = xautoclaim,
      .summary = "Finds idle pending entries, and gives them to another consumer.",
      .syntax = "stream group consumer idle edge [COUNT count] [JUSTID]",
-     .since = 2},
+     .since = 2,
+     .showsValue = inEachCall},
 });
 
 }  // namespace

@@ -250,13 +250,13 @@ constexpr auto readRows = std::to_array<CommandSpec>({
      .flags = CommandSpec::Write | CommandSpec::MovableKeys | CommandSpec::Blocking,
      .needs = {"write stream slow blocking", Access::Read},
      .operands = Operands::StreamRead,
-     .traits = trait::showsValue,
      .kind = CommandKind::WaitForEntries,
      .handler = xreadgroup,
      .summary = "Delivers entries to a consumer of a group, or waits for one.",
      .syntax =
          "GROUP group consumer [COUNT count] [BLOCK millis] [NOACK] STREAMS stream... (>|id){n}",
-     .since = 2},
+     .since = 2,
+     .showsValue = inEachCall},
 });
 
 }  // namespace

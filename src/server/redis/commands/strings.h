@@ -9,6 +9,7 @@ void replyWithValue(Reply& reply, const Item* item);
 
 // strings_options.cpp: commands with a condition or a deadline.
 void set(const WriteCall& call);
+bool setComparesValue(Args args);
 void setex(const WriteCall& call);
 void psetex(const WriteCall& call);
 void getex(const WriteCall& call);

@@ -148,6 +148,11 @@ void set(const WriteCall& call) {
   setWithOptions(call, call.args[2], *options);
 }
 
+bool setComparesValue(Args args) {
+  const std::optional<Options> options = parseOptions(args.subspan(3), "keepttl");
+  return options && options->condition >= Condition::IfEqual;
+}
+
 void setex(const WriteCall& call) {
   setWithOptions(call, call.args[3], {.format = inSeconds, .time = call.args[2]});
 }

@@ -49,9 +49,7 @@ struct Needs {
 // What a command names or needs besides the keys of its KeyRange.
 enum class Operands : std::uint8_t {
   Plain,
-  Set,              // reads only with GET, or with a condition on the value
-  DeleteIf,         // reads only with a condition
-  AddScores,        // reads only with INCR
+  Set,              // reads only with GET
   Bitfield,         // writes only with SET or INCRBY
   StreamRead,       // has its keys after STREAMS
   OneChannel,       // its first argument
@@ -79,9 +77,6 @@ constexpr int needsClusterMode = 256;  // with its subcommands
 constexpr int inScriptsAtRedis = 512;  // with its subcommands; not here, so the script is undone
 constexpr int hasSubcommands = 1024;   // although it has a handler
 constexpr int byChance = 2048;         // its reply depends on the request's seed
-// From version 7 on, these two need more than in Redis.
-constexpr int showsValue = 4096;  // it tests or returns a value that it changes: both rights
-constexpr int onAllKeys = 8192;   // it names no key, and needs Needs::firstKey for `*`
 }  // namespace trait
 
 // The part that a command plays for its session or its member. Most play none.

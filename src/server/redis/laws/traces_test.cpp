@@ -158,6 +158,8 @@ void run(std::uint64_t seed, Counts& counts) {
   if (seed % 4 == 0) admin.send({{"CONFIG", "SET", "maxmemory-policy", "allkeys-random"}});
   for (int step = 0; step < 300 && !testing::Test::HasFailure(); ++step) {
     now.advanceHarshly(random);
+    if (now.limits.memoryBytes != 0 && random.below(2) == 0)  // nearly full
+      now.limits.memoryBytes = member.data().countedBytes(now.version) + 1 + random.below(300);
     member.enter(now);
     // Otherwise even a read would evict.
     if (needsEviction(member.data(), now.limits)) member.tidy();

@@ -107,7 +107,7 @@ TEST_F(Censuses, TellAScriptOfNoMemberThatTheLeaderHasLostUntilThatReportsAgain)
   exchange();
   EXPECT_EQ(askScript("publish", "a"), ":1\r\n");
   census(0).setView({.self = 0, .others = {{1, true}}, .leads = true, .inStore = {2}});
-  EXPECT_EQ(exchange(), 2);
+  EXPECT_GE(exchange(), 2);  // it is gone, and then back
   EXPECT_EQ(askScript("publish", "a"), ":1\r\n");
 }
 

@@ -46,7 +46,8 @@ class PubSub : public testing::Test {
   RespSession two{server.service, 3, "c"};
 };
 
-TEST_F(PubSub, AClientLearnsTheReceiversAtItsMemberAndAScriptDoesNot) {
+TEST_F(PubSub, AClientLearnsTheReceiversAtItsMemberAndAScriptOfVersion6DoesNot) {
+  server.version = 6;
   say(one, "SUBSCRIBE a\r\nPSUBSCRIBE ?\r\n");
   EXPECT_EQ(say(publisher, "PUBLISH a 1\r\nPUBLISH b 2\r\nPUBLISH cc 3\r\n"), ":2\r\n:1\r\n:0\r\n");
   EXPECT_EQ(unread(one), message("a", "1") + inResp({"pmessage", "?", "a", "1"}) +
