@@ -15,6 +15,17 @@ def settings(member):
     return {name: member.call("CONFIG", "GET", name)[1] for name in SETTINGS}
 
 
+class FullStore(RescueTest):
+    def test_deadlines_of_fields_do_not_grow_it(self):
+        member = self.single("--max-memory", LIMIT, *PATIENT)
+        fields = range(LIMIT // 10)
+        member.call("HSET", "hash", *(word for field in fields for word in (field, "x")))
+        full = member.call("MEMORY", "USAGE", "hash")
+        self.assertGreater(full, LIMIT)
+        self.assertRegex(str(member.call("HEXPIRE", "hash", 999, "FIELDS", 10, *fields[:10])), "^-OOM")
+        self.assertEqual(member.call("MEMORY", "USAGE", "hash"), full)
+
+
 class MaxMemory(WatchedTest, RescueTest):
     def test_a_lowered_limit_evicts_everywhere_lasts_and_can_be_undone(self):
         self.secret = self.folder / "admin"
