@@ -5,6 +5,7 @@ import re
 import subprocess
 
 from server.failover_test import FailoverTest
+from server.support.examples import newer_redis_py
 from server.support.npm import need_npm_packages
 from server.support.servers import PATIENT, PROGRAM, ServerTest, paused
 from support import manual, programs
@@ -100,13 +101,17 @@ class Clients(FailoverTest):
     def setUpClass(cls):
         need_npm_packages()
 
+    def setUp(self):
+        super().setUp()
+        self.environment += f" {newer_redis_py(self.folder)}"
+
     def start_member(self, member):
         member.command.append("--cluster-enabled")
         member.start()
 
     def lines(self, client):
         """With a timeout of one second."""
-        code = "".join(each.code for each in manual.blocks(manual.section(PAGE, client)))
+        code = manual.blocks(manual.section(PAGE, client))[0].code
         code, count = re.subn(r"\btimeout = 6", "timeout = 1", code)
         self.assertEqual(count, 1)
         return self.with_ports(code)
@@ -121,18 +126,18 @@ class Clients(FailoverTest):
             goal = len(self.acknowledged(client)) + 5
             until(lambda: len(self.acknowledged(client)) >= goal, f"writes of {client}")
 
-    def test_the_clients_lose_nothing_with_a_killed_and_then_a_frozen_leader(self):
+    def test_the_clients_lose_nothing_with_a_frozen_leader(self):
+        """resending_test.py kills it."""
         until(lambda: all(len(nodes_at(each)) == 3 for each in self.members), "three nodes")
         for client, (program, suffix, loop) in self.CLIENTS.items():
             (self.folder / f"{client}.acknowledged").touch()
             (self.folder / f"client-{client}.{suffix}").write_text(self.lines(client) + loop)
             self.start(f"{self.environment} {program} client-{client}.{suffix} {client}")
         self.await_writes()
-        for fault in (self.killed, paused):
-            for victim in self.members_in_use():
-                self.let_lead(victim)
-                with fault(victim):
-                    self.await_writes()
+        for victim in self.members_in_use():
+            self.let_lead(victim)
+            with paused(victim):
+                self.await_writes()
         for client in self.CLIENTS:
             numbers = set(self.acknowledged(client))
             stored = until(lambda: isinstance(got := self.home.call("SMEMBERS", client), list)

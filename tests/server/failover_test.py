@@ -11,6 +11,7 @@ import shutil
 import subprocess
 
 from server.queues_test import QueueTest
+from server.support.examples import ADDRESS_LINES
 from server.support.network import Network
 from server.support.npm import PACKAGES, need_npm_packages
 from server.support.servers import listens, paused
@@ -235,13 +236,14 @@ class OneName(OneAddressTest):
 
 
 class Library:
-    """For a FailoverTest with the name of a section. The page's lines take the place of `line`."""
+    """For a FailoverTest with the name of a section. The page's lines replace the address."""
 
     def start_library(self):
         name = type(self).__name__
         command = self.copy_section(name)
         for file in map(self.folder.joinpath, self.files):
-            text, count = re.subn(rf"^{self.line}.*\n", lambda _: self.with_ports(lines_of(name)),
+            text, count = re.subn(rf"^{ADDRESS_LINES[name]}.*\n",
+                                  lambda _: self.with_ports(lines_of(name)),
                                   file.read_text("utf-8"), flags=re.M)
             self.assertEqual(count, 1, file)
             file.write_text(text, "utf-8")
@@ -276,7 +278,7 @@ class Library:
 
 @mark(tier=THOROUGH)
 class Celery(Library, FailoverTest):
-    files, line, producer = ["tasks.py"], "app = ", "python3 repeat.py"
+    files, producer = ["tasks.py"], "python3 repeat.py"
 
     @classmethod
     def setUpClass(cls):
@@ -285,7 +287,7 @@ class Celery(Library, FailoverTest):
 
 @mark(tier=THOROUGH)
 class Sidekiq(Library, FailoverTest):
-    files, line, producer = ["tasks.rb"], "STORE = ", "ruby repeat.rb"
+    files, producer = ["tasks.rb"], "ruby repeat.rb"
 
     @classmethod
     def setUpClass(cls):
@@ -294,7 +296,7 @@ class Sidekiq(Library, FailoverTest):
 
 @mark(tier=THOROUGH)
 class BullMQ(Library, FailoverTest):
-    files, line, producer = ["tasks.mjs", "worker.mjs"], "const connection = ", "node repeat.mjs"
+    files, producer = ["tasks.mjs", "worker.mjs"], "node repeat.mjs"
 
     @classmethod
     def setUpClass(cls):

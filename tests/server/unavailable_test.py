@@ -10,6 +10,7 @@ import time
 
 from server import failover_test as failover
 from server import queues_test as queues
+from server.support.examples import ADDRESS_LINES, newer_redis_py
 from server.support.servers import encode, listens
 from support import manual
 from support.marks import SLOW, THOROUGH, mark
@@ -173,13 +174,17 @@ class Cluster(Mode, failover.ClientsTest):
     CLIENTS = {"redis-py": "py", "ioredis": "mjs", "ioredis5": "mjs", "node-redis": "mjs",
                "Valkey GLIDE": "mjs"}
 
+    def setUp(self):
+        super().setUp()
+        self.environment += f" {newer_redis_py(self.folder)}"
+
     def start_member(self, member):
         member.command.append("--cluster-enabled")
         member.start()
 
     def lines(self, client):
         section = manual.section(manual.page("server/cluster-clients"), client)
-        return self.with_ports("".join(each.code for each in manual.blocks(section)))
+        return self.with_ports(manual.blocks(section)[0].code)
 
 
 @mark(tier=THOROUGH)
@@ -197,7 +202,7 @@ class Jobs(Outages, failover.FailoverTest):
 
     def connected(self, library, text):
         lines = self.with_ports(failover.lines_of(library))
-        return re.sub(rf"(?m)^{getattr(failover, library).line}.*\n", lambda _: lines, text)
+        return re.sub(rf"(?m)^{ADDRESS_LINES[library]}.*\n", lambda _: lines, text)
 
     def with_login(self, library, text):
         changed = self.connected(library, text)
@@ -243,8 +248,7 @@ class JobsAtOneAddress(Jobs):
 
     def connected(self, _, text):
         return (text.replace("redis://", "redis://:secret@")
-                .replace("{ host:", '{ password: "secret", host:')
-                .replace(f" {self.home.port})", f' {self.home.port}, **{{"password": "secret"}})'))
+                .replace("{ host:", '{ password: "secret", host:'))
 
 
 @mark(tier=THOROUGH)
