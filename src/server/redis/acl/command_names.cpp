@@ -38,12 +38,14 @@ bool isKnownAnywhere(std::string_view name) {
   return names.contains(name);
 }
 
-// A module's commands are `MODULE.NAME`. `config.set` is rather a mistyped `config|set`.
+// A module's commands are `MODULE.NAME`. `config.set` and `flush.all` are rather mistyped.
 bool mayBeOfModule(std::string_view name) {
   const std::string_view command = name.substr(0, name.find('|'));
   const std::size_t dot = command.find('.');
+  std::string withoutDots(command);
+  std::erase(withoutDots, '.');
   return dot != std::string_view::npos && dot != 0 && !command.ends_with('.') &&
-         !isKnownAnywhere(command.substr(0, dot));
+         !isKnownAnywhere(command.substr(0, dot)) && !isKnownAnywhere(withoutDots);
 }
 
 }  // namespace

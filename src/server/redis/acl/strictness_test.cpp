@@ -10,8 +10,9 @@ class StrictRules : public NamedUsers {};
 
 TEST_F(StrictRules, AMistypedDenialIsRefusedAndChangesNothing) {
   const std::uint64_t entries = server.entries;
-  for (const std::string rule : {"-flushal", "-FLUSH_ALL", "-config|sett", "-config.set",
-                                 "-flushall.", "-.x", "-function|flsh", "-function|flush|x"}) {
+  for (const std::string rule :
+       {"-flushal", "-FLUSH_ALL", "-config|sett", "-config.set", "-flushall.", "-flush.all", "-.x",
+        "-function|flsh", "-function|flush|x"}) {
     EXPECT_THAT(byAdmin("ACL SETUSER bob +@all " + rule),
                 StartsWith("-ERR Error in ACL SETUSER modifier '" + rule + "': Unknown command"));
   }
@@ -55,6 +56,14 @@ TEST_F(StrictRules, ACommandThatNamesNoKeyReachesOnlyThoseOfTheUser) {
   EXPECT_EQ(byAnn("FLUSHALL"), noKey);
   byAdmin("ACL SETUSER ann ~*");
   EXPECT_EQ(byAnn("SWAPDB 0 1\nFLUSHALL"), "+OK\r\n+OK\r\n");
+}
+
+TEST_F(StrictRules, TheMatchingOfListedKeysIsBounded) {
+  for (int i = 0; i < 60; ++i) byAdmin("ACL SETUSER ann ~*:t" + std::to_string(i));
+  for (int i = 0; i < 100; ++i)
+    byAdmin("SET " + std::string(10'000, 'b') + std::to_string(i) + " x");
+  EXPECT_EQ(byAnn("KEYS a*"), "*0\r\n");
+  EXPECT_THAT(byAnn("KEYS *"), HasSubstr("steps"));
 }
 
 }  // namespace

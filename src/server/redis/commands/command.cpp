@@ -77,6 +77,18 @@ void popAsRead(const CommandSpec& command, const ReadCall& call) {
   execute(command, WriteCall{call.args, call.reply, empty, call.request});
 }
 
+bool isFull(const WriteCall& call, bool mayOverdraw) {
+  return (call.request.isDiskFull && !mayOverdraw) ||
+         isOverMemoryLimit(call.data, call.request, mayOverdraw);
+}
+
+// If it returns false, it has replied with an error.
+bool checkRoom(const WriteCall& call, bool mayOverdraw) {
+  if (!isFull(call, mayOverdraw)) return true;
+  mayOverdraw ? refuseAtMemoryLimit(call) : replyOverMemoryLimit(call);
+  return false;
+}
+
 // Makes revisions a Lamport clock over all databases. It also runs while eviction is off, so that
 // a policy that is set later finds the true ages.
 void alignRevisions(Dataset& data) {
@@ -226,12 +238,14 @@ bool isOverMemoryLimit(const Dataset& data, const RequestState& request, bool ma
   return limits.memoryBytes != 0 && chargedBytes(data, request) > limits.memoryBytes + excess;
 }
 
+// No transaction with a DenyOom command begins at full memory. One with this call is undone.
 bool checkRoomToGrow(const WriteCall& call) {
-  const bool mayOverdraw = call.request.isRunningInOverdraft;
-  const bool isFull = (call.request.isDiskFull && !mayOverdraw) ||
-                      isOverMemoryLimit(call.data, call.request, mayOverdraw);
-  if (isFull) mayOverdraw ? refuseAtMemoryLimit(call) : replyOverMemoryLimit(call);
-  return !isFull;
+  const RequestState& request = call.request;
+  if (request.isTransaction && !request.mayOverdraw && isFull(call, false)) {
+    refuseAtMemoryLimit(call);
+    return false;
+  }
+  return checkRoom(call, request.isRunningInOverdraft);
 }
 
 bool fitsInMemory(const WriteCall& call, std::uint64_t bytes) {
@@ -286,7 +300,7 @@ void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw
     return execute(command, call.asRead());
   }
   call.request.isRunningInOverdraft = mayOverdraw;
-  if (command.has(CommandSpec::DenyOom) && !checkRoomToGrow(call)) return;
+  if (command.has(CommandSpec::DenyOom) && !checkRoom(call, mayOverdraw)) return;
   if (evictsAcrossDatabases(call.request.version)) alignRevisions(call.data);
   const Lookups before = call.request.lookups;  // as in Redis, only reads count
   (*write)(call);

@@ -1,4 +1,6 @@
 // Hash fields that expire.
+#include <format>
+
 #include "redis/acl/users_test_support.h"
 
 namespace raft::redis::hashes_expiry_test {
@@ -21,8 +23,11 @@ TEST_F(FieldExpiry, AFullStoreRefusesOnlyWhatAddsData) {
   server.service.limits.memoryBytes = 1;
   const std::uint64_t digest = server.store.digest();
   for (const char* line : {"HEXPIRE h 9 FIELDS 2 a b", "HPEXPIRE h 9 LT FIELDS 1 b",
-                           "HGETEX h EX 9 FIELDS 1 b", "RENAME k1 longer", "RENAMENX k1 longer"})
+                           "HGETEX h EX 9 FIELDS 1 b", "RENAME k1 longer", "RENAMENX k1 longer"}) {
     EXPECT_THAT(byAdmin(line), StartsWith("-OOM")) << line;
+    EXPECT_THAT(byAdmin(std::format("MULTI\nDEL k2\n{}\nEXEC", line)),
+                HasSubstr("-EXECABORT Transaction discarded because of: OOM"));
+  }
   EXPECT_EQ(server.store.digest(), digest);
   for (const char* line :
        {"HEXPIRE h 999 FIELDS 2 a none", "HEXPIRE h 9 XX FIELDS 1 b", "HEXPIRE h 0 FIELDS 1 c",

@@ -53,15 +53,12 @@ struct ScanResult {
   std::vector<std::string_view> keys = {};
 };
 
-// Returns nothing if the user's patterns take too many steps.
+// Adds the matching to the search's `work`. Returns nothing if that has become too much.
 std::optional<bool> maySeeName(const RequestState& request, std::string_view key,
-                               std::uint64_t& stepBudget) {
+                               std::uint64_t& work) {
   if (request.user == nullptr || !guardsAllData(request.version)) return true;
-  for (const acl::Pattern& pattern : request.user->rules.keys) {
-    const std::optional<bool> isMatch = globMatchesWithin(pattern.text, key, stepBudget);
-    if (isMatch.value_or(true)) return isMatch;
-  }
-  return false;
+  if (work > acl::maxMatchSteps * acl::workPerMatchStep) return std::nullopt;
+  return acl::allowsKey(request.user->rules, key, Access::None, work);
 }
 
 // If it returns nothing, it has replied with an error.
@@ -71,20 +68,20 @@ std::optional<ScanResult> searchKeys(const ReadCall& call, const ScanOptions& se
   ScanResult found;
   bool isOverBudget = false;
   std::uint64_t stepBudget = globStepBudget;
+  std::uint64_t workForRights = 0;
   found.cursor = call.keys().scan(search.cursor, search.count, [&](const Item& item) {
     call.request.work += stepsPerKey + freeGlobStepsPerByte * item.key().size();
     if (isOverBudget || (search.type && !equalsIgnoreCase(*search.type, nameOf(item.type()))))
       return;
-    auto isMatch = maySeeName(call.request, item.key(), stepBudget);
-    if (isMatch.value_or(false))
-      isMatch = globMatchesWithin(search.pattern, item.key(), stepBudget);
+    auto isMatch = globMatchesWithin(search.pattern, item.key(), stepBudget);
+    if (isMatch.value_or(false)) isMatch = maySeeName(call.request, item.key(), workForRights);
     isOverBudget = !isMatch.has_value();
     if (!isMatch.value_or(false)) return;
     call.request.validUntil = std::min(call.request.validUntil, item.end());
     found.keys.push_back(item.key());
   });
   call.request.work += stepsPerKey * std::min(search.count, call.keys().expiredCount()) +
-                       4 * (globStepBudget - stepBudget);
+                       4 * (globStepBudget - stepBudget) + workForRights;
   if (!isOverBudget) return found;
   call.reply.error(patternTooCostly);
   call.request.notePassed(PassedLimit::Pattern);

@@ -97,9 +97,10 @@ void Census::release(const std::set<std::uint64_t>& clients) const {
 std::string Census::takeRequest() {
   if (!hasReaders()) owesAll_ = true;  // to whoever joins
   if (isWaiting_) return {};
+  if (std::string gone = takeReportOfGone(); !gone.empty()) return gone;
   if (!hasNews()) {
     release(std::exchange(heldForNext_, {}));
-    return takeReportOfGone();
+    return {};
   }
   std::vector<std::string> words = {"", "census", std::to_string(view_.self), "changes"};
   if (std::exchange(owesAll_, false)) {
