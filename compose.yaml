@@ -1,4 +1,4 @@
-# Three members on one machine, for clients at 127.0.0.1:7001 to 7003. First make the password, as
+# Three members on one machine, for clients at 127.0.0.1:7001 to 7003. First make the passwords, as
 # docs/installing.md shows.
 
 x-member: &member
@@ -6,13 +6,14 @@ x-member: &member
     context: .
     target: server  # the default image also has the grader
   command: [serve]
-  secrets: [password]
+  secrets: [password, admin-password]
   restart: unless-stopped
   stop_grace_period: 1m  # a member saves a snapshot before it stops
 
 x-settings: &settings
   RAFTLAB_BOOTSTRAP: member-1:8001,member-2:8002,member-3:8003
   RAFTLAB_PASSWORD_FILE: /run/secrets/password
+  RAFTLAB_ADMIN_PASSWORD_FILE: /run/secrets/admin-password
   # Members talk without TLS, in a network that only the containers of this file share.
   RAFTLAB_INSECURE: "true"
 
@@ -76,3 +77,5 @@ volumes:
 secrets:
   password:
     file: secrets/password
+  admin-password:
+    file: secrets/admin-password

@@ -24,8 +24,10 @@ if(EXISTS "${share}/raftlab/raftlab.conf")
   file(MAKE_DIRECTORY "${settings}/secrets")
   file(RENAME "${share}/raftlab/raftlab.conf" "${settings}/raftlab.conf")
   # Whatever the umask is.
-  file(CHMOD "${settings}/.." "${settings}" "${settings}/secrets" PERMISSIONS OWNER_READ OWNER_WRITE
-       OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
+  file(CHMOD "${settings}/.." "${settings}" PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE
+       GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
+  # systemd reads the secrets as root, so nobody else needs them, whatever their own modes are.
+  file(CHMOD "${settings}/secrets" PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
 endif()
 
 # as_field(<variable> <text>): as the lines of a field of the copyright file.

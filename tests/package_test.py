@@ -199,6 +199,7 @@ class Server(Package, ProcessTest):
         self.assertEqual((control / "conffiles").read_text("utf-8"), "/etc/raftlab/raftlab.conf\n")
         self.assertEqual({each.name for each in (self.root / "etc" / "raftlab").iterdir()},
                          {"raftlab.conf", "secrets"})
+        self.assertEqual((self.root / "etc/raftlab/secrets").stat().st_mode & 0o777, 0o700)
 
 
 class Lab(Package):

@@ -185,8 +185,9 @@ def check_failover(members: list[Member], password: str) -> None:
 
 def check_cluster(images: Images, services: dict[str, Service], folder: pathlib.Path) -> None:
     password = secrets.token_hex(24)
-    (folder / "password").write_text(password + "\n", "ascii")
-    (folder / "password").chmod(0o644)  # the folder keeps others out
+    for name, secret in (("password", password), ("admin-password", secrets.token_hex(24))):
+        (folder / name).write_text(secret + "\n", "ascii")
+        (folder / name).chmod(0o644)  # the folder keeps others out
     # As in an engine's network, these are no addresses of loopback. RFC 5737 reserves them.
     addresses = {name: f"192.0.2.{number}" for number, name in enumerate(services, 1)}
     hosts = [f"--add-host={name}:{address}" for name, address in addresses.items()]
@@ -219,7 +220,7 @@ def bootstrap(system: pathlib.Path) -> pathlib.Path:
 
 def check_all(folder: pathlib.Path, base: pathlib.Path | None) -> None:
     import yaml  # type: ignore[import]  # docker-compose brings it
-    # This needs no engine, and warns that the password's file is missing.
+    # This needs no engine, and warns that the passwords' files are missing.
     output("docker-compose", "--file", ROOT / "compose.yaml", "config", "--quiet")
     services = yaml.safe_load((ROOT / "compose.yaml").read_bytes())["services"]
     with contextlib.closing(Images(folder)) as images:

@@ -117,9 +117,12 @@ class Chart(HelmTest):
                        "podLabels=null,priorityClassName=null,serviceAccount=null"):
             self.assertEqual(render(values)["StatefulSet"], usual["StatefulSet"])
 
-    def test_members_and_backups_get_an_admin_password_only_on_request(self):
-        self.assertNotIn("admin-password", str(all_objects(BACKUPS)))
+    def test_members_and_backups_get_an_admin_password_unless_declined(self):
+        self.assertNotIn("admin-password", str(all_objects(f"{BACKUPS},adminPassword=false")))
         for values, secret, generated in (
+                ("members=3", "store-admin-password", ["store", "store-admin-password"]),
+                ("adminPassword=true,passwordSecret=mine", "store-admin-password",
+                 ["store-admin-password"]),
                 ("adminPassword=true", "store-admin-password", ["store", "store-admin-password"]),
                 ("adminPasswordSecret=boss", "boss", ["store"]),
                 ("adminPassword=true,adminPasswordSecret=boss,passwordSecret=mine", "boss", [])):
@@ -133,6 +136,31 @@ class Chart(HelmTest):
                     "name": secret, "items": [{"key": "password", "path": "admin-password"}]}))
             notes = helm("install", "store", CHART, "--dry-run=client", "--set", values).stdout
             self.assertRegex(notes, f"\nAdmin: .* get secret {secret} ")
+
+    def seeing(self, *secrets):
+        """A copy of the chart for which the cluster has these Secrets."""
+        chart = shutil.copytree(CHART, self.folder / "-".join(secrets))
+        for template in (chart / "templates").iterdir():
+            template.write_text(template.read_text().replace(
+                'lookup "v1" "Secret" $.Release.Namespace .',
+                f'has . (list {" ".join(map(json.dumps, secrets))})'))
+        return chart
+
+    def test_an_upgrade_adds_the_admin_password_once(self):
+        admin = "store-admin-password"
+        for values, present, generated in (("members=3", ["store"], [admin]),
+                                           ("members=3", ["store", admin], []),
+                                           ("passwordSecret=mine", ["mine"], [admin]),
+                                           ("passwordSecret=mine", ["mine", admin], []),
+                                           ("passwordSecret=mine", [admin], [])):
+            objects = all_objects(values, chart=self.seeing(*present))
+            self.assertEqual([name for kind, name in names(objects) if kind == "Secret"], generated)
+            self.assertTrue(has_part(objects, {"secret": {"name": admin}}))
+
+    def test_an_admin_password_in_the_settings_stays(self):
+        objects = all_objects("settings.admin-password-file=/vault/admin")
+        self.assertNotIn("store-admin-password", str(objects))
+        self.assertTrue(has_part(objects, "admin-password-file = /vault/admin"))
 
     def test_pods_get_labels_and_a_priority_and_the_selector_stays(self):
         objects = render(ALL_OPTIONS)
@@ -332,7 +360,9 @@ class Dependency(HelmTest):
             parent(app / "charts" / each, "raftlab")
         self.assertEqual([name for kind, name in names(all_objects("", chart=app))
                           if kind == "Secret"],
-                         ["store-mail-raftlab", "store-raftlab", "store-shop-raftlab"])
+                         [name + suffix for name in
+                          ("store-mail-raftlab", "store-raftlab", "store-shop-raftlab")
+                          for suffix in ("", "-admin-password")])
 
     def test_the_parent_learns_the_name(self):
         app = parent(self.folder / "app", "raftlab", "locks")

@@ -57,7 +57,7 @@ class Chart(ControlPlaneTest):
     def install(self):
         """Every tag runs the same program, so a pin leaves the upgrade a version to raise."""
         text = manual.section(manual.page("server/kubernetes"), "Install")
-        self.follow(text.replace("adminPassword=true", "adminPassword=true,maxVersion=5"))
+        self.follow(text.replace("tlsSecret=store-tls", "tlsSecret=store-tls,maxVersion=5"))
         self.followed += manual.blocks(text)
         until(lambda: self.status()["version"] == 5, "version 5")
 
@@ -220,7 +220,7 @@ class Dependency(ControlPlaneTest):
         self.assertIn("Two instances are named shop.", self.attempt(upgrade).stderr)
         self.shell("kubectl create priorityclass high --value 1000")
         self.shell(f"{upgrade} --set locks.fullnameOverride=shop-locks,locks.members=1,"
-                   "locks.minReadySeconds=0,locks.adminPassword=true,locks.podLabels.team=db,"
+                   "locks.minReadySeconds=0,locks.podLabels.team=db,"
                    "locks.serviceAccount.create=true,locks.priorityClassName=high")
         secret = self.api(f"{CORE}/secrets/shop-locks-admin-password")["data"]
         self.shell(f"{upgrade} --set locks.fullnameOverride=")

@@ -16,6 +16,7 @@ from server.support.rescue import (RescueTest, contents, files_of, fill, flip, i
                                    logged, run)
 from server.support.servers import PATIENT, PROGRAM, encode
 from support.marks import mark
+from support.privacy import exposed_secrets, use_the_loosest_umask
 from support.process import PATIENCE, ROOT, terminal, until
 
 MARK = mark(threads=True)
@@ -207,6 +208,20 @@ class Backup(BackupTest):
         with self.subTest("terminal"), terminal() as (_, program):
             done = backup(program)
             self.assertEqual((done.returncode, b"is a terminal" in done.stderr), (2, True))
+
+    def test_each_file_is_private_whatever_the_umask(self):
+        use_the_loosest_umask(self)
+        server = self.single(*PATIENT)
+        self.file = "-"
+        with (self.folder / "redirected.backup").open("wb") as output:
+            subprocess.run([PROGRAM, *self.words(server.port)], stdout=output, check=True,
+                           stderr=subprocess.DEVNULL, timeout=PATIENCE)
+        self.file = self.folder / "named.backup"
+        self.expect(run(*self.words(server.port)), 0)
+        self.expect(run("rewind", "--data", server.data, self.folder / "rewound.backup"), 0)
+        (self.folder / "open").mkdir()
+        self.expect(run("restore", "--data", self.folder / "open", self.file), 0)
+        self.assertEqual(exposed_secrets(self.folder), [])
 
     def test_a_lost_member_and_wrong_bytes_leave_the_output_short(self):
         whole = (RELEASE / "store.backup").read_bytes()

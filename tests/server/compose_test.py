@@ -36,6 +36,7 @@ class Compose(ServerTest):
 
     def test_its_settings_make_one_cluster_that_passes_the_health_checks(self):
         (self.folder / "password").write_text("sesame\n", "utf-8")
+        (self.folder / "admin-password").write_text("boss\n", "utf-8")
         services, cluster = self.services_on_loopback(), Cluster()
         for name, service in services.items():
             self.assertFalse(self.is_healthy(service))
@@ -45,6 +46,7 @@ class Compose(ServerTest):
             member.password = "sesame"
             cluster.append(member.start())
         self.assertEqual(len(cluster.followers()), 2)
+        self.assertRegex(cluster[0].call("RAFT", "SNAPSHOT"), "^-NOPERM")
         for service in services.values():
             until(lambda: self.is_healthy(service), "a health check")
         self.check_with_a_stale_member(cluster, services)

@@ -3,6 +3,7 @@
 from server.support.reader import Reader
 from support import manual
 from support.marks import mark
+from support.privacy import exposed_secrets, use_the_loosest_umask
 
 MARK = mark(sanitizers=False)
 
@@ -15,9 +16,11 @@ class Manual(Reader):
             self.interrupt(terminal)
 
     def test_the_commands_do_what_the_page_shows(self):
+        use_the_loosest_umask(self)
         self.follow(manual.page("server/README"))
         self.follow(manual.page("server/memory"))
         self.use_terminal("1", "^C\nAll members have stopped. The data stays in raftlab-cluster.")
+        self.assertEqual(exposed_secrets(self.folder), [])
 
     def test_three_members_bootstrap_and_a_fourth_joins(self):
         bootstrap = "--bootstrap 127.0.0.1:8001,127.0.0.1:8002,127.0.0.1:8003"

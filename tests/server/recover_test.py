@@ -22,7 +22,7 @@ class FolderTest(RescueTest):
         until(lambda: inspected(member.data)[1]["snapshot"], "a snapshot in the log")
         for number in range(3):
             member.call("SET", "late", f"value-{number}" * 3)
-        until(lambda: sum(not each.name.startswith(("retired-", "cpu-"))
+        until(lambda: sum(not each.name.startswith(("retired-", "cpu-", "history-"))
                           for each in member.data.iterdir()) == 5, "the removal of old files")
         member.kill()  # a clean stop would save another snapshot
         for kept_for_followers in member.data.glob("retired-*"):

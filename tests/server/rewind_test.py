@@ -7,7 +7,7 @@ import time
 import urllib.request
 
 from server.support.operating import DEPLOYING, RECOVERING, SECURITY, STEPS, UNDOING, Operator
-from server.support.rescue import RescueTest, contents, files_of, fill, flip, logged, run
+from server.support.rescue import RescueTest, contents, files_of, fill, flip, run
 from server.support.servers import PATIENT
 from support.marks import mark
 from support.process import until
@@ -89,9 +89,6 @@ class Rewind(RescueTest):
         for each in member.data.glob("retired-*"):
             each.unlink()
         self.assertNotIn("try `raftlab rewind`", run("inspect", member.data).stdout)
-
-    def test_a_start_without_the_history_logs_its_loss(self):
-        logged(self.with_two_snapshots().start(), "it has started without --history")
 
     def test_it_reads_a_member_that_is_writing(self):
         member = self.single("--history", "1h", *PATIENT)

@@ -30,9 +30,11 @@ storage:
 
 # An existing secret with the key `password`. Default: a random one, named as the other objects.
 passwordSecret: ""
-# Reserves membership changes and backups for a second, random password, in NAME-admin-password.
-adminPassword: false
-# An existing secret with the key `password`, in place of that one. It implies adminPassword.
+# The admin password admits members, and allows backups and changes of users. It is random, in
+# NAME-admin-password. With false, the chart gives these rights to the client password instead.
+adminPassword: null
+# An existing secret with the key `password`, in place of that one. `helm template` needs it: with
+# passwordSecret alone, it generates no admin password.
 adminPasswordSecret: ""
 # An existing secret with tls.crt, tls.key and ca.crt, for TLS between members and for clients.
 # Setting or clearing it later needs an outage: see "Enable or disable TLS".

@@ -24,7 +24,7 @@ inline std::string sentenceOf(const HistoryLoss& loss) {
   const std::string deletes = "This member gives up its history" + before;
   const std::string lacks = "This member's history may have a gap" + before;
   switch (loss.cause) {
-    case HistoryLoss::Cause::SwitchedOff: return deletes + "it has started without --history.";
+    case HistoryLoss::Cause::SwitchedOff: return deletes + "it has started with --history 0.";
     case HistoryLoss::Cause::NoRoom:
       return deletes + "it needs the disk space. Free some, or shorten --history.";
     case HistoryLoss::Cause::Damage: return lacks + "a file is corrupt. Check its disk.";

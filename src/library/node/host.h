@@ -74,6 +74,8 @@ class Host {
   virtual std::string sign(std::string_view /*text*/) { return {}; }
   // The same for each valid password. A rotation has two.
   virtual std::vector<std::string> signWithEach(std::string_view text) { return {sign(text)}; }
+  // The same for each of ServiceSettings::clientPasswords.
+  virtual std::vector<std::string> signAsClient(std::string_view /*text*/) { return {}; }
   // Bytes that nobody can predict. With a password, they must not be empty.
   virtual std::string nonce() { return {}; }
 
@@ -90,6 +92,8 @@ class Host {
   virtual Time bootTime() { return now(); }
 
   const Budgets& budgets() const { return serviceSettings.budgets; }
+  // Whether the member's password is the admin password of its service.
+  bool hasAdminPassword() const { return serviceSettings.clientPasswords != nullptr; }
 
   // The host sets these before it opens the node.
   ServiceSettings serviceSettings;

@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "node/history_reports.h"
 #include "node/limits.h"
@@ -23,6 +24,10 @@ struct ServiceSettings {
   std::function<bool()> hasWatchers = {};
   // The other valid password of a rotation. Empty if there is none.
   std::function<std::string()> secondPassword = [] { return std::string(); };
+  // Null unless the member's password is the service's admin password. The member accepts no proof
+  // of these, but gives one to a peer that asks for no admin password, as one of 0.17.0 does.
+  // The list is never empty: an empty password stands for none.
+  std::function<std::vector<std::string>()> clientPasswords = {};
   Budgets budgets = {};
   // Whether all commands stay in memory, for a StepListener that needs them.
   bool keepsWholeLog = false;

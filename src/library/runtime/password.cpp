@@ -33,6 +33,13 @@ std::vector<std::string> HostWithPassword::signWithEach(std::string_view text) {
   return {sign(text), second};
 }
 
+std::vector<std::string> HostWithPassword::signAsClient(std::string_view text) {
+  if (!hasAdminPassword()) return {};
+  std::vector<std::string> proofs = serviceSettings.clientPasswords();
+  for (std::string& each : proofs) each = hmacOf(text, each);
+  return proofs;
+}
+
 std::string HostWithPassword::nonce() {
   return std::to_string(randomSeed()) + "-" + std::to_string(randomSeed());
 }

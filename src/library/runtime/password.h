@@ -22,6 +22,7 @@ class HostWithPassword : public node::Host {
   // HMAC-SHA-256. Empty if OpenSSL fails: that proves nothing.
   std::string sign(std::string_view text) override;
   std::vector<std::string> signWithEach(std::string_view text) override;
+  std::vector<std::string> signAsClient(std::string_view text) override;
   std::string nonce() override;
 
  private:

@@ -3,6 +3,7 @@
 `systemctl` is played here: it runs the unit's command, with the unit's credentials. `scp` is `cp`.
 `apt-get install` chooses the program that the machine's unit runs from its next start on.
 What a command prints must be as on the page, but for sizes, terms, roles and the cluster's id.
+No command may leave a secret or a backup that others can read.
 """
 
 import os
@@ -16,6 +17,7 @@ from server.support.release import old_server
 from server.support.servers import PROGRAM, Run, ServerTest
 from server.support.units import BACKUP, MEMBER, TIMER, run_backup, values
 from support import manual
+from support.privacy import exposed_secrets, use_the_loosest_umask
 from support.process import PATIENCE, until
 
 DEPLOYING, SECURITY, OPERATING = (manual.sections(manual.page(f"server/{name}"))
@@ -38,6 +40,7 @@ def without_chance(line):
 class Operator(ServerTest):
     def setUp(self):
         super().setUp()
+        use_the_loosest_umask(self)
         self.first_port = self.ports(len(HOSTS))
         self.units = {}
         self.packages = {}  # the program in each folder of packages
@@ -177,6 +180,7 @@ class Operator(ServerTest):
             hosts, step.text = re.fullmatch(r"(?:(db[\w,]+)# )?(.*)", step.text, re.S).groups()
             for host in hosts.split(",") if hosts else [None]:
                 self.perform(step, host)
+            self.assertEqual(exposed_secrets(self.folder), [], step.text)
 
     def type(self, *lines):
         """Follows commands and outputs that no page shows."""

@@ -26,11 +26,21 @@ labels: {{- include "raftlab.labels" . | nindent 2 }}
 {{ .Values.passwordSecret | default (include "raftlab.name" .) }}
 {{- end }}
 
-{{/* Empty without an admin password. */}}
+{{/*
+Empty without an admin password. `helm template` sees no Secret, so it would replace a generated
+one at each render. Whoever avoids that by naming passwordSecret gets none unasked.
+*/}}
 {{- define "raftlab.adminPasswordSecret" -}}
-{{- if or .Values.adminPassword .Values.adminPasswordSecret -}}
-{{ .Values.adminPasswordSecret | default (print (include "raftlab.name" .) "-admin-password") }}
+{{- $generated := print (include "raftlab.name" .) "-admin-password" }}
+{{- $isWanted := not .Values.passwordSecret }}
+{{- range list .Values.passwordSecret $generated | compact }}
+  {{- if lookup "v1" "Secret" $.Release.Namespace . }}{{ $isWanted = true }}{{ end }}
 {{- end }}
+{{- if hasKey (.Values.settings | default dict) "admin-password-file" }}
+  {{- $isWanted = false }}
+{{- end }}
+{{- if kindIs "bool" .Values.adminPassword }}{{ $isWanted = .Values.adminPassword }}{{ end }}
+{{- .Values.adminPasswordSecret | default (ternary $generated "" $isWanted) }}
 {{- end }}
 
 {{/* Empty for the namespace's default. After --reuse-values, serviceAccount may be missing. */}}

@@ -25,7 +25,7 @@ constexpr auto rows = std::to_array<FileRules>({
     {Retired, "retired-NUMBER", AtStart, true, "entries for followers or a rewind",
      "when a checkpoint replaces a segment",
      "when no follower or history needs it, when it is corrupt, for lack of space, at a recovery, "
-     "and at a start without history"},
+     "and at a start with `--history 0`, or of the library"},
     {Snapshot, "snapshot-NUMBER", AtStart, true, "the state after that entry",
      "when one is saved or fetched",
      "when no log, follower or history needs it; one of the history also when an earlier one and "
@@ -60,6 +60,11 @@ constexpr auto rows = std::to_array<FileRules>({
      "when the server starts on another architecture than the last file names; no file means "
      "x86-64",
      "only at the next such move, unless a later snapshot exists"},
+    {History, "history-SECONDS-START", OnChange, false, "records `--history` of that start",
+     "at a start of the server", "never, but each start renames it"},
+    {MaxMemory, "max-memory-NUMBER", OnChange, false, "records the server's `--max-memory`",
+     "at a start with more than the default, or with no limit",
+     "at a start with another value, which may rename it"},
     {Initial, "initial-VERSION-HASH", ByWriter, true, "identifies the initial state",
      "at the first start of each version of a class in memory", "when you delete it"},
     {StoreFailed, "store-syncing", ByWriter, true, "marks a store that may have lost writes",

@@ -23,6 +23,8 @@ enum class FileKind : std::uint8_t {
   Moved,
   CopiedTo,
   Cpu,
+  History,
+  MaxMemory,
   Initial,
   StoreFailed,  // 0.16.0 made it before each sync, hence its name
   StoreSpare,

@@ -15,6 +15,15 @@ std::string acceptorText(std::string_view nonce) {
   return std::format("raftlab acceptor {}", nonce);
 }
 
+// It begins the nonce of a challenge, since 0.17.0 accepts no further field.
+constexpr std::string_view asksForAdmin = "admin ";
+
+std::string answerTo(const PasswordChallenge& challenge, Host& host, std::uint64_t identity) {
+  const std::string text = diallerText(identity, challenge.nonce);
+  if (!host.hasAdminPassword() || challenge.nonce.starts_with(asksForAdmin)) return host.sign(text);
+  return host.signAsClient(text).front();
+}
+
 // A nonce allows one attempt, so the time of this comparison tells nothing of use.
 Proof proofOf(Host& host, std::string_view signature, const std::string& text) {
   if (signature.empty()) return Proof::None;
@@ -45,6 +54,7 @@ Handshake::Next Handshake::receive(const Hello& hello) {
   if (!asksForProof) return awaitProcess();
   state_ = State::Challenging;
   nonce_ = context_.host.nonce();
+  if (context_.host.hasAdminPassword()) nonce_.insert(0, asksForAdmin);
   packets_.emplace_back(PasswordChallenge{nonce_});
   return Next::Wait;
 }
@@ -65,8 +75,7 @@ Handshake::Next Handshake::receive(const PasswordChallenge& challenge) {
   proof_ = Proof::Wrong;  // until its result
   nonce_ = host.nonce();
   const std::uint64_t identity = role_ == Role::Prober ? 0 : context_.roster.self.identity;
-  packets_.emplace_back(
-      PasswordResponse{host.sign(diallerText(identity, challenge.nonce)), nonce_});
+  packets_.emplace_back(PasswordResponse{answerTo(challenge, host, identity), nonce_});
   return Next::Wait;
 }
 
@@ -97,9 +106,10 @@ Handshake::Next Handshake::receive(const ProcessReport& process) {
   return Next::Decide;
 }
 
-// Under TLS, an empty member without any password joins by its certificate.
+// Under TLS, an empty member without any password joins by its certificate. An admin password rules
+// that out, since clients may have certificates of the same CA.
 Proof Handshake::proof() const {
-  const bool hasNone = wasEmpty_ && proof_ == Proof::None;
+  const bool hasNone = wasEmpty_ && proof_ == Proof::None && !context_.host.hasAdminPassword();
   return hasNone && context_.host.checksCertificates() ? Proof::Given : proof_;
 }
 

@@ -11,6 +11,10 @@
 //
 // The password never crosses the network. Whoever merely connects learns no identity. Whoever is
 // dialled does, since the dialler's Hello comes first.
+//
+// A member with an admin password accepts only proofs of that, and its challenge says so. It
+// answers any other challenge with its client password, so that it can join members that have yet
+// to get an admin password, or a release in which peers prove it.
 #pragma once
 #include <cstdint>
 #include <functional>

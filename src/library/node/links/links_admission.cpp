@@ -49,7 +49,8 @@ void Links::reportRefusedPassword(const Link& link) {
                                   : link.dialledAddress;
   reportOnce(event::PeerRefused{
       address, host_.hasPassword()
-                   ? "it refuses this member's password. Give all members the same one"
+                   ? "it refuses this member's password. Give all members the same one, and the "
+                     "same admin password if any has one"
                    : "it asks for a password, and this member has none"});
 }
 

@@ -113,7 +113,8 @@ struct Rule {
 };
 
 constexpr std::string_view wrongPassword =
-    "it has not proved this member's password. Give all members the same one";
+    "it has not proved this member's password. Give all members the same one, and the same admin "
+    "password if any has one";
 
 using enum Admission::Kind;
 

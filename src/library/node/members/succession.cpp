@@ -171,7 +171,10 @@ std::vector<RetireNotice> Succession::noticesFor(const Hello& hello,
   // A notice needs a valid id there, of a member that does not run.
   const ServerId survivor = isOfBackup(*old) ? ServerId{ServerSet::maxServers} : old->survivor;
   std::vector<RetireNotice> notices;
-  for (const std::string& proof : host_.signWithEach(retirementText(old->cluster, identity)))
+  const std::string text = retirementText(old->cluster, identity);
+  std::vector<std::string> proofs = host_.signWithEach(text);
+  proofs.append_range(host_.signAsClient(text));  // the old cluster may know no admin password
+  for (const std::string& proof : proofs)
     notices.push_back(
         {old->cluster, identity, roster_.self.address, proof, old->successor, survivor});
   return notices;

@@ -8,6 +8,14 @@
 
 namespace raft::node::simulator {
 
+namespace {
+
+std::string signatureOf(std::string_view text, const std::string& key) {
+  return key.empty() ? "" : std::to_string(hashWith(hashOf(key), hashOf(text)));
+}
+
+}  // namespace
+
 SimulatedMember::SimulatedMember(std::uint32_t number, Settings settings, Timeline& timeline,
                                  Network& network, Checks& checks)
     : settings(std::move(settings)),
@@ -250,11 +258,19 @@ void SimulatedMember::onHistoryLost(const HistoryLoss& loss) {
 // The rest of Host.
 
 std::vector<std::string> SimulatedMember::signWithEach(std::string_view text) {
-  const auto signWith = [&](const std::string& key) {
-    return key.empty() ? "" : std::to_string(hashWith(hashOf(key), hashOf(text)));
+  if (secondPassword.empty()) return {signatureOf(text, password)};
+  return {signatureOf(text, password), signatureOf(text, secondPassword)};
+}
+
+std::vector<std::string> SimulatedMember::signAsClient(std::string_view text) {
+  if (!hasAdminPassword()) return {};
+  return {signatureOf(text, serviceSettings.clientPasswords().front())};
+}
+
+void SimulatedMember::addAdminPassword(const std::string& admin) {
+  serviceSettings.clientPasswords = [client = std::exchange(password, admin)] {
+    return std::vector{client};
   };
-  if (secondPassword.empty()) return {signWith(password)};
-  return {signWith(password), signWith(secondPassword)};
 }
 
 // Reading the clock has no side effect, since compilers evaluate operands in different orders.

@@ -112,6 +112,8 @@ class SimulatedMember final : private Host, private Endpoint {
   bool hasDigest = true;            // from its next start on
   std::string password = {};        // empty: none
   std::string secondPassword = {};  // in a rotation
+  // The former password becomes its client password.
+  void addAdminPassword(const std::string& admin);
   wal::MemoryFolder folder;
   bool keepsState = false;    // in `store`, from its next start on
   bool losesCommits = false;  // a crash reverts `store`
@@ -209,6 +211,7 @@ class SimulatedMember final : private Host, private Endpoint {
   bool hasPassword() const override { return !password.empty(); }
   std::string sign(std::string_view text) override { return signWithEach(text).front(); }
   std::vector<std::string> signWithEach(std::string_view text) override;
+  std::vector<std::string> signAsClient(std::string_view text) override;
   std::string nonce() override { return std::to_string(timeline_.random.next()); }
   void started(const Server& server) override;
   void stepped(const Input& input, const Effects& effects, const Server& server) override;

@@ -131,5 +131,43 @@ TEST_F(WithPassword, MembersStayTogetherWhileItChanges) {
   EXPECT_TRUE(votes(member));
 }
 
+TEST_F(WithPassword, WithAnAdminPasswordOnlyThatAdmits) {
+  for (SimulatedMember& member : cluster.members) {
+    member.addAdminPassword("admin");
+    restart(member);
+    for (SimulatedMember& each : cluster.members) ASSERT_TRUE(write(each));
+  }
+  for (const std::string_view admin : {"", "guessed"}) {
+    SimulatedMember& client = joiner();
+    if (!admin.empty()) client.addAdminPassword(std::string(admin));
+    expectStaysOut(client);
+    EXPECT_TRUE(client.hasReported("admin password"));
+  }
+  SimulatedMember& member = joiner();
+  member.addAdminPassword("admin");
+  ASSERT_TRUE(member.start());
+  EXPECT_TRUE(votes(member));
+}
+
+TEST_F(WithPassword, AddTakesNoProofOfTheClientPasswordForTheAdmins) {
+  for (SimulatedMember& member : cluster.members) member.addAdminPassword("admin");
+  SimulatedMember& client = cluster.newMember();
+  ASSERT_TRUE(client.start());
+  EXPECT_FALSE(cluster.await(leader().add(client.settings.address, 3s)));
+  EXPECT_EQ(client.status().lastApplied, Index{0});
+}
+
+TEST_F(WithPassword, AMemberWithAnAdminPasswordJoinsThoseThatHaveYetToGetIt) {
+  SimulatedMember& upgraded = follower();
+  upgraded.addAdminPassword("admin");
+  restart(upgraded);
+  SimulatedMember& member = joiner();
+  member.settings.join = {leader().settings.address};
+  member.addAdminPassword("admin");
+  ASSERT_TRUE(member.start());
+  EXPECT_TRUE(votes(member));
+  EXPECT_TRUE(write(member));
+}
+
 }  // namespace
 }  // namespace raft::node::simulator::password_test

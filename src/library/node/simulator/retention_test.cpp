@@ -179,7 +179,7 @@ TEST_F(KeptHistory, AStartWithoutItSaysWhatItDeletes) {
   keeper->crash(Crash::Kill);
   keeper->serviceSettings.history = {};
   ASSERT_TRUE(keeper->start());
-  EXPECT_TRUE(keeper->hasReported("without --history"));
+  EXPECT_TRUE(keeper->hasReported("with --history 0"));
 }
 
 TEST_F(KeptHistory, GivesWayToASnapshotThatHasGrown) {

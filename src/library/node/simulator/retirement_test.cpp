@@ -208,6 +208,27 @@ TEST_F(Retirement, EitherPasswordOfARotationWillDo) {
   }
 }
 
+TEST_F(Retirement, ASuccessorWithAnAdminPasswordRetiresMembersWithAndWithoutIt) {
+  recover(a, true);
+  a.password = b.password = c.password = "client";
+  a.addAdminPassword("admin");
+  b.addAdminPassword("admin");
+  ASSERT_TRUE(a.start() && serves(a));
+  for (SimulatedMember* member : {&b, &c}) {
+    ASSERT_TRUE(member->start());
+    expectRetired(*member);
+  }
+}
+
+TEST_F(Retirement, TheClientPasswordRetiresNoMemberWithAnAdminPassword) {
+  recover(a, true);
+  a.password = b.password = c.password = "client";
+  b.addAdminPassword("admin");
+  c.addAdminPassword("admin");
+  expectToServeBeside(a);
+  EXPECT_TRUE(b.hasReported("has another password"));
+}
+
 TEST_F(Retirement, ACopyWithAnotherPasswordRetiresNobody) {
   recover(a, true);
   a.password = "staging";

@@ -82,10 +82,11 @@ Kinds allOtherKinds() {
   kinds.erase("certificateInvalid");          // the runtime raises it
   kinds.erase("stateNotFresh");               // founders with different data have no single history
   kinds.erase(packetName<StandbyRefusal>());  // only 0.17.0 sends it
-  // The runtime and the server write the first three. Only recovery_checks.cpp makes the last, in
-  // a copy that never starts.
+  // The runtime and the server write all but the last. Only recovery_checks.cpp makes that, in a
+  // copy that never starts.
   using enum FileKind;
-  for (const FileKind kind : {Lock, Initial, Cpu, Damaged}) kinds.erase(fileName(kind));
+  for (const FileKind kind : {Lock, Initial, Cpu, History, MaxMemory, Damaged})
+    kinds.erase(fileName(kind));
   for (const std::string& kind : kindsOfOperator()) kinds.erase(kind);
   for (const std::string& kind : kindsOfSlowRuns()) kinds.erase(kind);
   return kinds;

@@ -4,7 +4,9 @@
 #include <cerrno>
 #include <format>
 #include <system_error>
+#include <tuple>
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "runtime/backup_path.h"
@@ -194,6 +196,13 @@ int reportBackup(const AdminContext& admin, const std::string& outcome,
        {"taken", timeOfBackup(header)}});
 }
 
+// A shell creates the file by its umask. Only its owner can change that, and not on every disk.
+void makePrivateIfFile(int output) {
+  struct stat status = {};
+  if (::fstat(output, &status) == 0 && S_ISREG(status.st_mode))
+    std::ignore = ::fchmod(output, status.st_mode & S_IRWXU);
+}
+
 int backupToStandardOutput(const AdminContext& admin) {
   if (::isatty(STDOUT_FILENO) != 0) {
     return reportBadInput(
@@ -205,6 +214,7 @@ int backupToStandardOutput(const AdminContext& admin) {
   if (output < 0 || ::dup2(STDERR_FILENO, STDOUT_FILENO) < 0) {
     return reportBadInput(BackupRelay::writeFailure().error());
   }
+  makePrivateIfFile(output);
   removeOnSignal("");  // there is no file, but a signal must end a write to a full pipe
   const Result<wal::BackupHeader> header = relayBackup(admin, output);
   ::close(output);

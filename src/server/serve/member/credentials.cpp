@@ -56,11 +56,30 @@ Result<> checkPasswordsDiffer(const PasswordFile& password, const PasswordFile& 
       "choose a different admin password");
 }
 
+const PasswordFile& passwordOfPeers(const PasswordFile& password,
+                                    const PasswordFile& adminPassword) {
+  return adminPassword.lines.empty() ? password : adminPassword;
+}
+
 void setPasswords(redis::ServerContext& service, const PasswordFile& password,
                   const PasswordFile& adminPassword) {
   service.password = password.line(0);
   service.secondPassword = password.line(1);
   service.adminPasswords = adminPassword.lines;
+}
+
+void tellPasswords(const redis::ServerContext& service, node::ServiceSettings& settings) {
+  if (service.adminPasswords.empty()) {
+    settings.secondPassword = [&service] { return service.secondPassword; };
+    return;
+  }
+  settings.secondPassword = [&lines = service.adminPasswords] {
+    return lines.size() > 1 ? lines[1] : "";
+  };
+  settings.clientPasswords = [&service] {
+    if (service.secondPassword.empty()) return std::vector{service.password};
+    return std::vector{service.password, service.secondPassword};
+  };
 }
 
 }  // namespace raft::serve

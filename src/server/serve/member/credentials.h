@@ -4,6 +4,7 @@
 #include <string>
 
 #include "node/result.h"
+#include "node/service_settings.h"
 #include "redis/session.h"
 #include "runtime/connection.h"
 #include "serve/member/settings.h"
@@ -25,7 +26,12 @@ Result<ClientCredentials> readCredentials(const ServerSettings& settings);
 
 // Fails if a client's password would make it an admin.
 Result<> checkPasswordsDiffer(const PasswordFile& password, const PasswordFile& adminPassword);
+// The file whose first line members prove to each other.
+const PasswordFile& passwordOfPeers(const PasswordFile& password,
+                                    const PasswordFile& adminPassword);
 void setPasswords(redis::ServerContext& service, const PasswordFile& password,
                   const PasswordFile& adminPassword);
+// Lets the node ask the service for the passwords beside its own. The service must outlive it.
+void tellPasswords(const redis::ServerContext& service, node::ServiceSettings& settings);
 
 }  // namespace raft::serve

@@ -18,6 +18,7 @@
 #include "serve/member/log.h"
 #include "serve/member/memory_bound.h"
 #include "serve/member/reloader.h"
+#include "serve/member/remembered_flags.h"
 #include "serve/member/replication_logger.h"
 #include "serve/member/serve_flags.h"
 #include "serve/member/server.h"
@@ -36,6 +37,8 @@ Examples:
 The same command restarts a member. Each flag is also an environment variable, such as
 RAFTLAB_MAX_MEMORY, and a key of the configuration file. Flags override the environment, which
 overrides the file. A kB is 1000 bytes, a KiB 1024. Changed certificates and passwords are reloaded.
+A start without --history or --max-memory keeps the last history, and a limit above the default.
+Only --history 0 deletes a history.
 
 Give at most one of --bootstrap, --cluster, --join and --wait-for-add. With --cluster, a majority
 of the list can start. Only the first start uses --restore. The election timeout is randomized, and
@@ -131,7 +134,7 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   resolveAdvertised(settings);
   member.priority = flags.priorityOf(member.address);
   member.insecure = settings.insecure;
-  member.password = settings.password.line(0);
+  member.password = passwordOfPeers(settings.password, settings.adminPassword).line(0);
   if (flags.maxVersion < redis::Store::machineVersion)
     member.maxVersion = MachineVersion{static_cast<std::uint32_t>(flags.maxVersion)};
   member.fingerprint = redis::luaFingerprint();
@@ -211,6 +214,7 @@ int serveUntilStopped(ServerSettings settings, bool logsJson) {
   Reloader reloader(settings);
   Result<std::unique_ptr<StoreServer>> server = StoreServer::open(settings);
   if (!server) return refuseToServe(server.error(), logsJson);
+  rememberFlags(settings);
   if (!settings.http.empty()) {
     writeLog({"start", "listeningHttp", "Listening for HTTP at " + settings.http + "."});
   }
@@ -254,8 +258,10 @@ void logUnknownPeers(const ServeFlags& flags, const Options& member) {
 Subcommand serveSubcommand() {
   const auto flags = std::make_shared<ServeFlags>();
   const auto run = [flags] {
-    const Result<ServerSettings> settings = resolveSettings(*flags);
     if (flags->logsJson) logAsJson();
+    if (const Result<> recalled = recallFlags(*flags); !recalled)
+      return refuseToServe(recalled.error(), flags->logsJson);
+    const Result<ServerSettings> settings = resolveSettings(*flags);
     if (!settings) return refuseToServe(settings.error(), flags->logsJson);
     if (const auto problem = redis::checkLua()) {
       return refuseToServe(notDone(*problem).error(), flags->logsJson);

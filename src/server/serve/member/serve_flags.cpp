@@ -75,12 +75,34 @@ Flag passwordFileFlag(std::string name, PasswordFile& out, std::string help) {
   return {std::move(name), "FILE", std::move(help), set};
 }
 
+Flag notingUse(bool& isGiven, Flag flag) {
+  flag.set = [&isGiven, set = std::move(flag.set)](const std::string& value) {
+    isGiven = true;
+    return set(value);
+  };
+  return flag;
+}
+
+Flag maxMemoryFlag(ServeFlags& out) {
+  return notingUse(
+      out.hasMaxMemory,
+      sizeFlag("max-memory", out.settings.limits.memoryBytes, {0, redis::maxMemoryBytes},
+               "Maximum size of all keys and values; 0 means no limit"));
+}
+
+Flag historyFlag(ServeFlags& out) {
+  return notingUse(
+      out.hasHistory,
+      timeFlag("history", out.settings.history, {Duration(), maxHistory},
+               "Keep the log and snapshots this long for `rewind`, while the disk has room"));
+}
+
 std::vector<Flag> clientFlagsOf(ServerSettings& all) {
   using std::chrono::hours;
   return {passwordFileFlag("password-file", all.password,
                            "Require the password in this file (two lines during rotation)"),
           passwordFileFlag("admin-password-file", all.adminPassword,
-                           "Require this file's password for backups and membership changes"),
+                           "Require this file's password for administration, and from new members"),
           timeFlag("idle-timeout", all.idleTimeout, {Duration(), hours(8760)},
                    "Close connections idle for this long; 0 means never"),
           timeFlag("slowlog-log-slower-than", all.slowLogThreshold, {Duration(), hours(1)},
@@ -159,8 +181,7 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
       sizeFlag(
           "max-reply", limits.replyBytes, {kib, gib},
           "Maximum reply size and output buffer per client, up to 1GiB; one value always fits"),
-      sizeFlag("max-memory", limits.memoryBytes, {0, redis::maxMemoryBytes},
-               "Maximum size of all keys and values; 0 means no limit"),
+      maxMemoryFlag(out),
       countFlag("script-instructions", limits.scriptInstructions, {1, 1'000'000'000'000},
                 "Instruction limit per script, or per transaction"),
       sizeFlag("script-memory", limits.scriptBytes, {kib, gib},
@@ -174,8 +195,7 @@ std::vector<Flag> flagsOf(ServeFlags& out) {
                  "slows or stops, as in a paused VM"),
       sizeFlag("snapshot-after", member.snapshotAfterBytes, {kib, tib},
                "Log size that triggers a snapshot, or the last snapshot's size if larger"),
-      timeFlag("history", all.history, {Duration(), hours(8760)},
-               "Keep the log and snapshots this long for `rewind`, while the disk has room"),
+      historyFlag(out),
       countFlag("max-version", out.maxVersion, {1, 1'000'000},
                 "Cap the store version, to allow a rollback; never lowers it")};
   std::ranges::move(placeFlagsOf(out), std::inserter(flags, flags.begin()));

@@ -1,5 +1,6 @@
 // The flags of the subcommand `serve`.
 #pragma once
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -11,6 +12,8 @@
 
 namespace raft::serve {
 
+constexpr Duration maxHistory = std::chrono::days(365);
+
 // What the flags set. resolveSettings() makes Settings of it.
 struct ServeFlags {
   ServerSettings settings = {.member = {.data = "raftlab-data"}};
@@ -19,6 +22,9 @@ struct ServeFlags {
   bool waitsForAdd = false;
   bool logsJson = false;
   bool logsReplication = false;
+  // Whether these two were given. If not, remembered_flags.h may set them.
+  bool hasHistory = false;
+  bool hasMaxMemory = false;
   std::uint64_t maxVersion = redis::latestVersion.value;
   // By peer address. An empty one stands for this member.
   std::map<std::string, std::uint64_t> priorities = {};

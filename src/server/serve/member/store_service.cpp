@@ -84,7 +84,7 @@ void StoreService::onEvent(const node::Event& event) {
 void StoreService::changePasswords(const PasswordFile& password,
                                    const PasswordFile& adminPassword) {
   setPasswords(shared_.service, password, adminPassword);
-  shared_.member->setPassword(shared_.service.password);
+  shared_.member->setPassword(passwordOfPeers(password, adminPassword).line(0));
 }
 
 void StoreService::observeMessages() {
@@ -149,7 +149,7 @@ void StoreService::adjust(node::ServiceSettings& settings) {
   settings.onHistoryLost = [this](const node::HistoryLoss& loss) {
     host_->log({.kind = "other", .event = "historyLost", .message = node::sentenceOf(loss)});
   };
-  settings.secondPassword = [this] { return shared_.service.secondPassword; };
+  tellPasswords(shared_.service, settings);
   settings.isQuick = redis::isQuickRequest;
   settings.hasWatchers = [&service = shared_.service] {
     return service.broker.hasSubscriptions() || service.waiters->blockedCount() != 0 ||
