@@ -15,7 +15,9 @@ using ReplyKind = RespReply::Kind;
 class AsioRespClient final : public RespClient {
  public:
   AsioRespClient(const RespClientOptions& target, runtime::TlsContext tls)
-      : address_(target.address), maxReplyBytes_(target.maxReplyBytes) {
+      : address_(target.address),
+        maxReplyBytes_(target.maxReplyBytes),
+        patienceAfterStop_(target.patienceAfterStop) {
     if (tls) tls_ = std::make_unique<asio::ssl::context>(tls.release());
     runtime::Connection::Handlers handlers = {
         .received = [this](std::string_view bytes) { input_ += bytes; },
@@ -34,7 +36,9 @@ class AsioRespClient final : public RespClient {
   }
 
   Result<RespReply> receive(Duration timeout) override {
-    deadline_ = std::chrono::steady_clock::now() + timeout;
+    const auto now = std::chrono::steady_clock::now();
+    deadline_ = now + timeout;
+    deadlineAfterStop_ = now + patienceAfterStop_;
     allowedBytes_ = maxReplyBytes_;
     connection_->flush();
     if (RespReply reply; !hasFailed_ && readReply(reply, 0)) return reply;
@@ -114,7 +118,8 @@ class AsioRespClient final : public RespClient {
     constexpr auto pollInterval = std::chrono::milliseconds(100);
     for (const std::size_t before = input_.size(); input_.size() == before && !hasFailed_;) {
       const auto now = std::chrono::steady_clock::now();
-      if (failure_.empty() && isStopRequested()) failure_ = "Interrupted";
+      if (failure_.empty() && isStopRequested() && now >= deadlineAfterStop_)
+        failure_ = "Interrupted";
       if (failure_.empty() && now >= deadline_) failure_ = "Timed out";
       hasFailed_ = !failure_.empty();
       hasFailed_ ? connection_->fail(failure_)
@@ -124,13 +129,15 @@ class AsioRespClient final : public RespClient {
 
   std::string address_;
   std::uint64_t maxReplyBytes_;
+  Duration patienceAfterStop_;
   std::unique_ptr<asio::ssl::context> tls_;
   asio::io_context io_{1};
   std::shared_ptr<runtime::Connection> connection_;
   std::string input_;
   std::size_t readBytes_ = 0;  // how much of input_ is parsed
-  // These two are for the reply that is being read.
+  // These three are for the reply that is being read.
   std::chrono::steady_clock::time_point deadline_ = {};
+  std::chrono::steady_clock::time_point deadlineAfterStop_ = {};
   std::uint64_t allowedBytes_ = 0;
   std::string failure_;
   bool hasFailed_ = false;

@@ -29,6 +29,7 @@ struct RespClientOptions {
   // `ca` verifies the server. The other two are needed only if the server asks for a certificate.
   std::optional<Tls> tls = {};
   std::uint64_t maxReplyBytes = maxRespReplyBytes;
+  Duration patienceAfterStop = {};  // how long a reply may take once isStopRequested()
 };
 
 // One thread at a time uses it. After an Error, the connection is closed, and all calls fail.

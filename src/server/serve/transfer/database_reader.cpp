@@ -18,12 +18,14 @@ namespace {
 
 class DatabaseReader {
  public:
-  DatabaseReader(Remote& remote, const RemoteInfo::Database& database, Progress& progress,
-                 const KeyHandlers& handlers)
-      : remote_(remote), database_(database), progress_(progress), handlers_(handlers) {
-    remote_.send({"PEXPIRETIME", ""});
-    hasExpireTime_ = remote_.receive().errorCode() != "ERR";  // Redis 6 lacks it
-  }
+  DatabaseReader(Remote& remote, const ServerClock& clock, const RemoteInfo::Database& database,
+                 Progress& progress, const KeyHandlers& handlers)
+      : remote_(remote),
+        clock_(clock),
+        database_(database),
+        progress_(progress),
+        handlers_(handlers),
+        hasExpireTime_(remote.knows({"PEXPIRETIME", ""})) {}
 
   void readAll() {
     std::string cursor = "0";
@@ -53,12 +55,13 @@ class DatabaseReader {
   };
 
   void readAlone(const std::string& key) {
-    for (int attempt = 1;; ++attempt) {
-      readTogether({key}, elementsPerPage, UINT64_MAX);
+    std::uint64_t pageSize = elementsPerPage;
+    for (int attempt = 1;; ++attempt, pageSize /= pageDivisorPerAttempt) {
+      readTogether({key}, pageSize, UINT64_MAX);
       const std::vector<Retry> again = std::exchange(retries_, {});
       if (again.empty()) return;
       if (attempt == maxReadAttempts) {
-        return handlers_.giveUp(key, "the server answers \"" + again[0].error + "\"");
+        return handlers_.leaveOut(key, "the server answers \"" + again[0].error + "\"");
       }
     }
   }
@@ -91,7 +94,7 @@ class DatabaseReader {
       const std::optional<redis::Millis> deadline = deadlineIn(expiry);
       if (type.text == "none" || !deadline) continue;
       try {
-        const ReadOptions options = {pageSize, database_.hasExpiringFields};
+        const ReadOptions options = {pageSize, database_.hasExpiringFields, &clock_};
         readings.push_back({key, *deadline, ValueReader::of(type.text, key, options)});
       } catch (const UnfitKey& unfit) {
         handlers_.leaveOut(key, unfit.what());
@@ -129,7 +132,7 @@ class DatabaseReader {
     redis::ItemPointer item = value.finish();
     if (!item) return;
     redis::Item::setMetadata(item, deadline, 1);
-    handlers_.take(*item);
+    handlers_.take(std::move(item));
   }
 
   // An error that concerns one key leads to another attempt: the key may have changed its type, or
@@ -153,23 +156,24 @@ class DatabaseReader {
     const std::int64_t time = integerIn(reply);
     if (time == -1) return redis::never;
     if (time < 0) return std::nullopt;
-    const redis::Millis base = hasExpireTime_ ? 0 : currentMillis();
+    const redis::Millis base = hasExpireTime_ ? 0 : clock_.estimate();
     return base + std::min(time, redis::never - base);
   }
 
   Remote& remote_;
+  const ServerClock& clock_;
   const RemoteInfo::Database& database_;
   Progress& progress_;
   const KeyHandlers& handlers_;
-  bool hasExpireTime_ = false;
+  bool hasExpireTime_;  // Redis 6 lacks it
   std::vector<Retry> retries_ = {};
 };
 
 }  // namespace
 
-void readDatabase(Remote& remote, const RemoteInfo::Database& database, Progress& progress,
-                  const KeyHandlers& handlers) {
-  DatabaseReader(remote, database, progress, handlers).readAll();
+void readDatabase(Remote& remote, const ServerClock& clock, const RemoteInfo::Database& database,
+                  Progress& progress, const KeyHandlers& handlers) {
+  DatabaseReader(remote, clock, database, progress, handlers).readAll();
 }
 
 }  // namespace raft::serve::transfer

@@ -10,6 +10,15 @@
 
 namespace raft::serve::transfer {
 
+// The result is there, and lacks what the notes name.
+constexpr int exitIncomplete = 3;
+
+// What a job has done.
+struct Outcome {
+  std::string summary = {};  // whole lines
+  int exitCode = exitSuccess;
+};
+
 struct Failure : std::runtime_error {
   explicit Failure(const std::string& sentence, int code = exitFailure)
       : std::runtime_error(sentence), exitCode(code) {}

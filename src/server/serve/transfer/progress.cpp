@@ -12,36 +12,37 @@
 
 namespace raft::serve::transfer {
 
-Progress::Progress() : isTerminal_(::isatty(STDERR_FILENO) != 0) {}
+Progress::Progress() : write_(writeError), isTerminal_(::isatty(STDERR_FILENO) != 0) {}
 
-void Progress::begin(std::string step, std::uint64_t keys) {
+void Progress::begin(std::string step, std::uint64_t keys, const char* unit) {
   step_ = std::move(step);
+  unit_ = unit;
   done_ = 0;
   total_ = keys;
 }
 
 void Progress::advance(std::uint64_t keys) {
-  if (isStopRequested()) throw Failure("Interrupted.");
+  if (isStopRequested() && !ignoresStop_) throw Failure("Interrupted.");
   done_ += keys;
   const auto now = std::chrono::steady_clock::now();
   if (now - shownAt_ < (isTerminal_ ? terminalProgressInterval : logProgressInterval)) return;
   shownAt_ = now;
   const std::uint64_t total = std::max({total_, done_, std::uint64_t{1}});
   const std::string line = std::format("{}: {}% ({} of {})", step_, 100 * done_ / total, done_,
-                                       text::counted(total, "key"));
-  if (!isTerminal_) return writeError(line + "\n");
+                                       text::counted(total, unit_));
+  if (!isTerminal_) return write_(line + "\n");
   shownColumns_ = std::max(shownColumns_, line.size());
-  writeError(std::format("\r{:{}}", line, shownColumns_));
+  write_(std::format("\r{:{}}", line, shownColumns_));
 }
 
 void Progress::note(std::string_view sentence) {
   erase();
-  writeError(text::printable(sentence) + "\n");
+  write_(text::printable(sentence) + "\n");
 }
 
 void Progress::erase() {
   if (shownColumns_ == 0) return;
-  writeError("\r" + std::string(std::exchange(shownColumns_, 0), ' ') + "\r");
+  write_("\r" + std::string(std::exchange(shownColumns_, 0), ' ') + "\r");
 }
 
 std::string describeKey(std::uint64_t database, std::string_view key) {

@@ -8,7 +8,6 @@
 
 #include "redis/protocol/words.h"
 #include "runtime/address.h"
-#include "runtime/system.h"
 #include "serve/flags/settings_file.h"
 #include "serve/transfer/failure.h"
 #include "serve/transfer/limits.h"
@@ -44,15 +43,8 @@ std::string percentDecoded(std::string_view text) {
   return bytes;
 }
 
-struct Url {
-  bool hasTls = false;
-  std::string user = {};
-  std::string password = {};
-  std::string address = {};
-};
-
-Url parseUrl(std::string_view text, const std::string& passwordOfFile) {
-  Url url = {.hasTls = text.starts_with("rediss://"), .password = passwordOfFile};
+Endpoint parseUrl(std::string_view text, const std::string& passwordOfFile) {
+  Endpoint url = {.hasTls = text.starts_with("rediss://"), .password = passwordOfFile};
   if (!url.hasTls && !text.starts_with("redis://")) {
     refuseInput("the URL must begin with redis:// or, for TLS, with rediss://");
   }
@@ -81,7 +73,7 @@ Url parseUrl(std::string_view text, const std::string& passwordOfFile) {
   return url;
 }
 
-std::optional<Tls> tlsFor(const Url& url, Tls files) {
+std::optional<Tls> tlsFor(const Endpoint& url, Tls files) {
   if (files.certificate.empty() != files.key.empty()) {
     refuseInput("a certificate needs both --tls-certificate and --tls-key");
   }
@@ -115,6 +107,9 @@ RemoteInfo parseInfo(std::string_view lines) {
     info.fields[std::string(name)] = value;
     const auto number = name.starts_with("db") ? text::parseCount(name.substr(2)) : std::nullopt;
     if (number) info.databases[*number] = parseDatabaseLine(value);
+    if (name.starts_with("cmdstat_") && takeUntil(value, '=') == "calls") {
+      info.calls[std::string(name.substr(8))] = text::parseCount(takeUntil(value, ',')).value_or(0);
+    }
   }
   std::erase_if(info.databases, [](const auto& each) { return each.second.keys == 0; });
   return info;
@@ -122,7 +117,7 @@ RemoteInfo parseInfo(std::string_view lines) {
 
 void checkKindOfServer(const std::string& address, const RemoteInfo& info) {
   // A member of ours has all keys, also in cluster mode.
-  if (info.field("cluster_enabled") == "1" && !info.fields.contains("raftlab_version")) {
+  if (info.field("cluster_enabled") == "1" && !info.isOfRaftlab()) {
     refuseInput(address + " is a node of a Redis Cluster, and has only a part of its keys. Use a " +
                 "single Redis in between (docs/server/migrating.md).");
   }
@@ -160,28 +155,51 @@ std::string RemoteInfo::field(const std::string& name) const {
   return found == fields.end() ? "" : found->second;
 }
 
-Remote::Remote(std::string_view url, const Arguments& arguments) {
-  const Url parts = parseUrl(url, arguments.password);
-  address_ = parts.address;
-  const RespClientOptions options = {
-      .address = address_, .tls = tlsFor(parts, arguments.tls), .maxReplyBytes = maxReplyBytes};
-  client_ = require(RespClient::open(options, adminTimeout), exitBadInput);
+std::uint64_t RemoteInfo::count(const std::string& name) const {
+  return text::parseCount(field(name)).value_or(0);
+}
+
+std::uint64_t RemoteInfo::callsOf(const std::string& command) const {
+  const auto found = calls.find(command);
+  return found == calls.end() ? 0 : found->second;
+}
+
+Endpoint Endpoint::of(std::string_view url, const Arguments& arguments, Duration patience) {
+  Endpoint endpoint = parseUrl(url, arguments.password);
+  const RespClientOptions options = {.address = endpoint.address,
+                                     .tls = tlsFor(endpoint, arguments.tls),
+                                     .maxReplyBytes = maxReplyBytes,
+                                     .patienceAfterStop = patience};
+  endpoint.open = [options] {
+    return require(RespClient::open(options, adminTimeout), exitBadInput);
+  };
+  return endpoint;
+}
+
+Remote::Remote(Endpoint endpoint) : endpoint_(std::move(endpoint)) { connect(); }
+
+void Remote::connect() {
+  client_ = endpoint_.open();
+  database_ = outstanding_ = 0;
   const Result<RespReply> pong = client_->call({"PING"}, adminTimeout);
   if (!pong) {
     refuseInput(pong.error().message +
-                (parts.hasTls ? " The URL must name a running Redis with TLS, which may need "
-                                "--tls-ca, --tls-certificate and --tls-key."
-                              : " The URL must name a running Redis; if that has TLS, write "
-                                "rediss://."));
+                (endpoint_.hasTls ? " The URL must name a running Redis with TLS, which may need "
+                                    "--tls-ca, --tls-certificate and --tls-key."
+                                  : " The URL must name a running Redis; if that has TLS, write "
+                                    "rediss://."));
   }
-  if (!parts.user.empty() || !parts.password.empty()) logIn(parts.user, parts.password);
+  needsLogin_ = pong->errorCode() == "NOAUTH";
+  if (!endpoint_.user.empty() || !endpoint_.password.empty()) {
+    logIn(endpoint_.user, endpoint_.password);
+  }
   send({"INFO"});
   const RespReply info = receive();
   if (info.errorCode() == "NOAUTH") {
-    refuseInput(address_ + " needs a password. Give --password-file.");
+    refuseInput(address() + " needs a password. Give --password-file.");
   }
-  if (info.isError()) refuseInput(address_ + " refuses INFO: " + info.text);
-  checkKindOfServer(address_, parseInfo(info.text));
+  if (info.isError()) refuseInput(address() + " refuses INFO: " + info.text);
+  checkKindOfServer(address(), parseInfo(info.text));
 }
 
 // The words of the server's error could repeat the password.
@@ -189,7 +207,7 @@ void Remote::logIn(const std::string& user, const std::string& password) {
   send(user.empty() ? Words{"AUTH", password} : Words{"AUTH", user, password});
   const RespReply reply = receive();
   if (!reply.isError()) return;
-  refuseInput(address_ + " refuses the password" + (user.empty() ? "" : " or the user") +
+  refuseInput(address() + " refuses the password" + (user.empty() ? "" : " or the user") +
               (reply.errorCode() == "WRONGPASS" ? "." : ". It may need none."));
 }
 
@@ -200,13 +218,55 @@ RemoteInfo Remote::commandStats() {
   return parseInfo(receive().text);
 }
 
-RespReply Remote::receive() { return require(client_->receive(replyTimeout)); }
+void Remote::send(const Words& command) {
+  client_->send(command);
+  ++outstanding_;
+}
+
+// A reply that fails stays outstanding, so settle() finds the connection broken.
+RespReply Remote::receive() {
+  RespReply reply = require(client_->receive(replyTimeout));
+  --outstanding_;
+  return reply;
+}
+
+void Remote::refuses(std::string_view what, const RespReply& error) const {
+  throw Failure(std::format("{} refuses {}: \"{}\".", address(), what, error.text));
+}
+
+// On the same connection, no later command can overtake an earlier one.
+void Remote::settle() {
+  for (send({"PING"}); outstanding_ > 0; --outstanding_) {
+    if (!client_->receive(replyTimeout)) return connect();
+  }
+}
 
 RespReply Remote::call(const Words& command) {
   send(command);
   RespReply reply = receive();
-  if (!reply.isError()) return reply;
-  throw Failure(std::format("{} refuses {}: \"{}\".", address_, command[0], reply.text));
+  if (reply.isError()) refuses(command[0], reply);
+  return reply;
+}
+
+// A connection begins in database 0, and some hosted servers refuse SELECT.
+void Remote::select(std::uint64_t database) {
+  if (database == database_) return;
+  send({"SELECT", std::to_string(database)});
+  const RespReply reply = receive();
+  if (reply.isError()) refuses(std::format("database {}", database), reply);
+  database_ = database;
+}
+
+bool Remote::knows(const Words& command) {
+  send(command);
+  return receive().errorCode() != "ERR";
+}
+
+std::optional<std::string> Remote::setting(const std::string& name) {
+  send({"CONFIG", "GET", name});
+  RespReply reply = receive();
+  if (reply.elements.size() != 2) return std::nullopt;
+  return std::move(reply.elements[1].text);
 }
 
 void throwUnexpectedReply() { throw Failure("The server has sent an unexpected reply."); }
@@ -220,11 +280,6 @@ std::int64_t integerIn(const RespReply& reply) {
   const std::optional<std::int64_t> number = redis::parseInteger(reply.text);
   if (!number) throwUnexpectedReply();
   return *number;
-}
-
-redis::Millis currentMillis() {
-  const Duration now = runtime::sinceEpochOf<std::chrono::system_clock>();
-  return std::chrono::floor<std::chrono::milliseconds>(now).count();
 }
 
 }  // namespace raft::serve::transfer

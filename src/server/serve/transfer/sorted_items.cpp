@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "redis/keyspace/snapshot.h"
+#include "redis/versions.h"
 #include "runtime/backup_path.h"
 #include "runtime/callback_sink.h"
 #include "serve/transfer/failure.h"
@@ -36,6 +37,21 @@ std::tuple<std::uint64_t, std::uint64_t, std::string_view> orderOf(std::string_v
   const RecordHead head = headOf(record);
   return {head.database, head.rank, record.substr(sizeof head, head.keyBytes)};
 }
+
+class SavedItem final : public SnapshotSource {
+ public:
+  explicit SavedItem(std::string_view bytes) : rest_(bytes) { version = redis::latestVersion; }
+
+  std::string_view read(std::uint64_t size) override {
+    const std::string_view bytes = rest_.substr(0, size);
+    rest_.remove_prefix(bytes.size());
+    return bytes;
+  }
+  std::uint64_t left() const override { return rest_.size(); }
+
+ private:
+  std::string_view rest_;
+};
 
 }  // namespace
 
@@ -196,6 +212,20 @@ void SortedItems::merge(std::span<const Run> runs, SpillFile& merged, Totals& to
     totals.memoryBytes += head.memoryBytes;
     merged.write(last);
     next.pop(&merged);
+  }
+}
+
+void SortedItems::visit(
+    const std::function<void(redis::DatabaseIndex, redis::ItemPointer)>& visitor) {
+  for (RunReader reader(*file_, 0, file_->size()); !reader.front().empty(); progress_.advance(1)) {
+    const auto database = static_cast<redis::DatabaseIndex>(headOf(reader.front()).database);
+    std::string saved;
+    runtime::CallbackSink sink([&](std::string_view bytes) { saved += bytes; });
+    reader.pop(&sink);
+    SavedItem source(saved);
+    redis::ItemPointer item = redis::loadItem(source, redis::Item::maxRevision);
+    if (!item) throw Failure("A temporary file is damaged.");
+    visitor(database, std::move(item));
   }
 }
 

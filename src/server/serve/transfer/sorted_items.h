@@ -3,6 +3,7 @@
 #pragma once
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -35,6 +36,8 @@ class SortedItems {
   void add(redis::DatabaseIndex database, const redis::Item& item);
   // Call it once, after the last add(). Of the items with one key, it keeps one.
   Totals sort();
+  // Requires sort(). Visits all items, whatever saveNext() has written.
+  void visit(const std::function<void(redis::DatabaseIndex, redis::ItemPointer)>& visitor);
   // Requires sort(). Writes the next items, as redis::saveItem() does.
   void saveNext(std::uint64_t count, SnapshotSink& sink);
 

@@ -51,9 +51,9 @@ streams::Id idIn(const RespReply& reply) {
 
 class StreamReader final : public ValueReader {
  public:
-  StreamReader(const std::string& key, std::uint64_t pageSize)
-      : ValueReader(key), pageSize_(pageSize) {
-    command_ = {"XINFO", "STREAM", key, "FULL", "COUNT", std::to_string(pageSize)};
+  StreamReader(const std::string& key, ReadOptions options)
+      : ValueReader(key), pageSize_(options.pageSize), clock_(*options.clock) {
+    command_ = {"XINFO", "STREAM", key, "FULL", "COUNT", std::to_string(pageSize_)};
   }
 
   void take(const RespReply& reply) override {
@@ -61,7 +61,7 @@ class StreamReader final : public ValueReader {
     const Words asked = std::exchange(command_, {});
     if (asked[0] == "XINFO") takeInfo(reply);
     if (asked[0] == "XRANGE") takeEntries(reply);
-    if (asked[0] == "XPENDING") takePending(asked[2], reply, currentMillis());
+    if (asked[0] == "XPENDING") takePending(asked[2], reply, clock_.estimate());
     if (queued_.empty()) return;
     command_ = std::move(queued_.front());
     queued_.pop_front();
@@ -151,12 +151,13 @@ class StreamReader final : public ValueReader {
   // The consumer may have joined after XINFO.
   std::uint64_t numberOfConsumer(const streams::Group& group, const std::string& name) {
     if (const auto known = streams::findConsumer(stream_, group, name)) return known->number;
-    const streams::Consumer added = streams::openConsumer(stream_, group, name, currentMillis());
+    const streams::Consumer added = streams::openConsumer(stream_, group, name, clock_.estimate());
     streams::putConsumer(stream_, group, added);
     return added.number;
   }
 
   std::uint64_t pageSize_;
+  const ServerClock& clock_;
   streams::Metadata metadata_ = {};  // as Redis has it
   redis::Elements stream_ = {};
   std::deque<Words> queued_ = {};  // the commands after the next
@@ -164,8 +165,8 @@ class StreamReader final : public ValueReader {
 
 }  // namespace
 
-std::unique_ptr<ValueReader> makeStreamReader(const std::string& key, std::uint64_t pageSize) {
-  return std::make_unique<StreamReader>(key, pageSize);
+std::unique_ptr<ValueReader> makeStreamReader(const std::string& key, ReadOptions options) {
+  return std::make_unique<StreamReader>(key, options);
 }
 
 }  // namespace raft::serve::transfer

@@ -5,6 +5,7 @@
 #include <ranges>
 #include <utility>
 
+#include "serve/transfer/differences.h"
 #include "serve/transfer/limits.h"
 #include "text/text.h"
 
@@ -38,17 +39,36 @@ std::string addUser(redis::acl::Users& users, std::string_view name, redis::Args
   return std::format("A cluster has at most {} users", users.all().size());
 }
 
-void noteLimitsOfDefault(redis::Args words, Progress& progress) {
+bool allowsEverything(redis::Args words) {
   const auto has = [&](std::string_view word) { return std::ranges::count(words, word) != 0; };
   const auto limits = [](std::string_view word) {
     return word.starts_with('-') || word.starts_with("db=") || word.starts_with("reset");
   };
-  if (has("on") && has("~*") && has("+@all") && std::ranges::none_of(words, limits)) return;
+  return has("on") && has("~*") && has("+@all") && std::ranges::none_of(words, limits);
+}
+
+// A server with another format still gives its keys.
+bool listsUsers(const RespReply& reply) {
+  return !reply.elements.empty() && std::ranges::all_of(reply.elements, [](const RespReply& line) {
+    return line.text.starts_with("user ");
+  });
+}
+
+// For a source that refuses ACL LIST. Returns SourceUsers::leftOut.
+std::string noteHiddenUsers(Remote& remote, Progress& progress) {
+  remote.send({"ACL", "USERS"});
+  const RespReply reply = remote.receive();
+  Words names;
+  for (const RespReply& user : reply.elements) {
+    if (user.text != redis::acl::defaultUserName) names.push_back(text::quoted(user.text));
+  }
+  if (names.empty() && !reply.elements.empty()) return {};
   progress.note(std::format(
-      "Not copied: the source {}. In the new cluster it may run everything, even FLUSHALL. "
-      "Start the members with --password-file and --admin-password-file, give each client a named "
-      "user, and run `ACL SETUSER default off` as the admin (docs/server/users.md).",
-      has("on") ? "limits the user 'default'" : "has switched the user 'default' off"));
+      "Not copied: {}. Allow ACL LIST at the source, or give --no-users and create them again "
+      "(docs/server/users.md).",
+      names.empty() ? "any users, since the source refuses ACL LIST and ACL USERS"
+                    : "the users " + shortList(names)));
+  return names.empty() ? "any users of the source" : text::counted(names.size(), "user");
 }
 
 void noteCopied(const redis::acl::Users& users, Progress& progress) {
@@ -61,18 +81,18 @@ void noteCopied(const redis::acl::Users& users, Progress& progress) {
 
 }  // namespace
 
-std::optional<redis::acl::Users> readUsers(Remote& remote, bool copies, Progress& progress) {
+SourceUsers readUsers(Remote& remote, bool copies, Progress& progress) {
   remote.send({"ACL", "LIST"});
   const RespReply reply = remote.receive();
-  if (reply.elements.empty()) return std::nullopt;
   redis::acl::Users users;
+  // A server without the command has no rules. One that denies it may limit `default`.
+  users.ofDefault.isOff = remote.needsLogin() || reply.errorCode() == "NOPERM";
+  if (!listsUsers(reply)) return {users, copies ? noteHiddenUsers(remote, progress) : ""};
   std::size_t leftOut = 0;
   for (const RespReply& line : reply.elements) {
     const std::vector<std::string_view> words = wordsOfUser(line.text);
-    // A server with another format still gives its keys.
-    if (words.size() < 2 || words[0] != "user") return std::nullopt;
     const bool isDefault = words[1] == redis::acl::defaultUserName;
-    if (isDefault) noteLimitsOfDefault(words, progress);
+    if (isDefault && !allowsEverything(words)) users.ofDefault.isOff = true;
     if (isDefault || !copies) continue;
     const std::string reason = addUser(users, words[1], redis::Args(words).subspan(2));
     if (reason.empty()) continue;
@@ -83,11 +103,12 @@ std::optional<redis::acl::Users> readUsers(Remote& remote, bool copies, Progress
     progress.note("Not copied: " + text::counted(leftOut - maxListedNames, "more user") + ".");
   }
   noteCopied(users, progress);
-  return users;
+  return {users, leftOut == 0 ? "" : text::counted(leftOut, "user")};
 }
 
 MachineVersion versionFor(const redis::acl::Users& users) {
-  MachineVersion version = redis::firstVersionWithUsers;
+  MachineVersion version =
+      users.ofDefault.isOff ? redis::firstVersionWithLogouts : redis::firstVersionWithUsers;
   for (const redis::acl::UserPointer& user : users.all()) {
     const Words& rules = user->rules.commandRules;
     const std::vector<std::string_view> words(rules.begin(), rules.end());

@@ -1,6 +1,6 @@
 // The users of an import's source.
 #pragma once
-#include <optional>
+#include <string>
 
 #include "redis/acl/users.h"
 #include "serve/transfer/progress.h"
@@ -8,10 +8,15 @@
 
 namespace raft::serve::transfer {
 
-// Returns the users that can be copied with all their rules, and notes why each other one cannot.
-// It notes the limits of `default`, which is never copied. Unless it `copies`, it does only that.
-// Returns nothing if the source refuses ACL LIST.
-std::optional<redis::acl::Users> readUsers(Remote& remote, bool copies, Progress& progress);
+struct SourceUsers {
+  redis::acl::Users copied = {};
+  std::string leftOut = {};  // such as "2 users"; empty: none
+};
+
+// Copies the users that can have all their rules, and notes why each other one cannot. Unless it
+// `copies`, it looks only at `default`. A backup has no place for the password or the rules of that
+// user, so it is off unless the source certainly lets every client do everything.
+SourceUsers readUsers(Remote& remote, bool copies, Progress& progress);
 // The first version of the store that has all these rules.
 MachineVersion versionFor(const redis::acl::Users& users);
 

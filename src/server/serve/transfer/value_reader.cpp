@@ -156,7 +156,7 @@ std::unique_ptr<ValueReader> ValueReader::of(std::string_view type, const std::s
   if (type == "zset") {
     return std::make_unique<ScanReader>(key, ValueType::SortedSet, "ZSCAN", options);
   }
-  if (type == "stream") return makeStreamReader(key, options.pageSize);
+  if (type == "stream") return makeStreamReader(key, options);
   throw UnfitKey("it has the type " + text::quoted(type) + ", which Raftlab lacks");
 }
 

@@ -9,6 +9,7 @@
 
 #include "redis/keyspace/item.h"
 #include "serve/transfer/remote.h"
+#include "serve/transfer/server_clock.h"
 
 namespace raft::serve::transfer {
 
@@ -22,6 +23,7 @@ void checkSize(std::uint64_t bytes);
 struct ReadOptions {
   std::uint64_t pageSize = 0;      // the elements that one command asks for
   bool checksFieldExpiry = false;  // looks for hash fields with a TTL
+  const ServerClock* clock = nullptr;
 };
 
 class ValueReader {
@@ -50,6 +52,6 @@ class ValueReader {
   std::uint64_t pages_ = 0;
 };
 
-std::unique_ptr<ValueReader> makeStreamReader(const std::string& key, std::uint64_t pageSize);
+std::unique_ptr<ValueReader> makeStreamReader(const std::string& key, ReadOptions options);
 
 }  // namespace raft::serve::transfer

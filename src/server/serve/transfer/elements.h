@@ -1,0 +1,34 @@
+// Ways to walk through a value, which the writer, the checker and the planning share.
+#pragma once
+#include <algorithm>
+#include <cstdint>
+
+#include "redis/keyspace/item.h"
+#include "redis/keyspace/stream_groups.h"
+
+namespace raft::serve::transfer {
+
+void forEachAt(const redis::Elements& elements, redis::streams::Positions positions,
+               const auto& visit) {
+  elements.visit(positions.begin, positions.end, [&](redis::Element element) {
+    visit(element);
+    return true;
+  });
+}
+
+void forEachGroup(const redis::Elements& stream, const auto& visit) {
+  forEachAt(stream, redis::streams::groupsOf(stream),
+            [&](redis::Element element) { visit(redis::streams::groupFrom(element)); });
+}
+
+// Both parts of the largest element together. It is 0 for a string.
+inline std::uint64_t largestElementOf(const redis::Item& item) {
+  std::uint64_t largest = 0;
+  if (item.type() == redis::ValueType::String) return largest;
+  forEachAt(item.elements(), {0, item.elements().size()}, [&](redis::Element element) {
+    largest = std::max<std::uint64_t>(largest, element.key.size() + element.value.size());
+  });
+  return largest;
+}
+
+}  // namespace raft::serve::transfer
