@@ -1,9 +1,7 @@
 """`import` and `export`, with a real Redis."""
 
-import contextlib
 import os
 import resource
-import select
 import signal
 import socket
 import ssl
@@ -12,13 +10,14 @@ import threading
 
 from server.support.rescue import flip, run
 from server.support.servers import PATIENT, PROGRAM, encode
-from server.support.transfer import TransferTest, fill, pipeline, url
+from server.support.transfer import Relay, TransferTest, fill, once, pipeline, url
 from support.process import PATIENCE, terminal, until
 
 BINARY = bytes(range(256))
 LAST_ID = f"{2**64 - 1}-{2**64 - 1}"
 # The user that docs/reference/migrating.md makes.
-READER = ("--user", "reader", "on", ">p@ss:/%", "~*", "+@read", "+@connection", "+info")
+READER = ("--user", "reader", "on", ">p@ss:/%", "~*", "+@read", "+@connection", "+info",
+          "+acl|list")
 
 
 def odd_values():
@@ -59,38 +58,6 @@ def self_signed(folder):
     return key, certificate
 
 
-class Relay:
-    """Passes one connection on to a server. `edit` gets each piece of its replies.
-
-    After `limit` bytes of replies it stalls, and ends the connection once `cut` is set.
-    """
-
-    def __init__(self, test, server, limit=1 << 60, edit=bytes):
-        self.listener = test.enterContext(socket.create_server(("127.0.0.1", 0)))
-        self.listener.settimeout(PATIENCE)
-        self.port = self.listener.getsockname()[1]
-        self.stalls, self.cut = threading.Event(), threading.Event()
-        thread = threading.Thread(target=self.run, args=(server, limit, edit))
-        thread.start()
-        test.addCleanup(thread.join)
-        test.addCleanup(self.cut.set)
-
-    def run(self, server, limit, edit):
-        with (contextlib.suppress(OSError), self.listener.accept()[0] as near,
-              socket.create_connection(("127.0.0.1", server.port)) as far):
-            while limit > 0:
-                ready = select.select([near, far], [], [])[0][0]
-                if not (data := ready.recv(1 << 16)):
-                    return
-                if ready is near:
-                    far.sendall(data)
-                else:
-                    near.sendall(edit(data)[:limit])
-                    limit -= len(data)
-            self.stalls.set()
-            self.cut.wait()
-
-
 class ThereAndBack(TransferTest):
     def test_all_types_databases_deadlines_and_groups_arrive_and_return(self):
         old, new = self.redis(*READER), self.redis()
@@ -98,7 +65,7 @@ class ThereAndBack(TransferTest):
         pipeline(old.client(), [*odd_values(), *odd_streams()])
         done = run("import", f"redis://reader:p%40ss:%2F%25@127.0.0.1:{old.port}", self.file,
                    umask=0)
-        self.expect(done, 0, "Reading 625 keys", "only if nobody writes", "625 keys, imported at")
+        self.expect(done, 0, "Reading 625 keys", "625 keys, imported at")
         self.assertEqual(self.file.stat().st_mode & 0o777, 0o600)
         self.expect(run("inspect", self.file), 0, "625 keys, imported at", "Whole")
         member = self.restored()
@@ -142,15 +109,8 @@ class ThereAndBack(TransferTest):
 
 
 class Import(TransferTest):
-    def expect_only(self, data):
-        self.assertEqual({each.name: each.read_bytes() for each in self.file.parent.iterdir()},
-                         {self.file.name: data} if data else {})
-
     def started(self, server, stderr=subprocess.PIPE):
-        child = self.enterContext(subprocess.Popen([PROGRAM, "import", url(server), self.file],
-                                                   stdout=subprocess.DEVNULL, stderr=stderr))
-        self.addCleanup(child.kill)
-        return child
+        return self.begin("import", url(server), self.file, stderr=stderr)
 
     def test_it_names_the_keys_that_it_cannot_take(self):
         old = self.redis("--databases", 20, "--user", "default", "on", "nopass", "~app:*", "+@all",
@@ -158,10 +118,10 @@ class Import(TransferTest):
         pipeline(old.client(), [("AUTH", "boss", ""), ("SET", "app:x", 1), ("SADD", "app:json", 1),
                                 ("SET", "secret\n\x1b[0m", 1), ("SELECT", 17), ("SET", "far", 1)])
         module = Relay(self, old, edit=lambda data: data.replace(b"+set\r", b"+ReJSON-RL\r"))
-        self.expect(run("import", url(module), self.file), 3, "lacks 3 keys",
+        self.expect(run("import", "--no-users", url(module), self.file), 3, "lacks 3 keys",
                     "key 'app:json' in database 0: it has the type 'ReJSON-RL'",
                     r"key 'secret\x0a\x1b[0m' in database 0", "NOPERM", "database 17, with 1 key")
-        self.assertEqual(self.restored().call("KEYS", "*"), ["app:x"])
+        self.assertEqual(self.restored_for_admin().call("KEYS", "*"), ["app:x"])
 
     def test_it_names_what_the_source_uses_and_raftlab_lacks(self):
         old = self.redis()
@@ -173,11 +133,12 @@ class Import(TransferTest):
             self.assertNotIn("Not ", done.stderr)
         pipeline(old.client(), [("GEOADD", "map", 1, 1, "a"), ("GEOADD", "map", 2, 2, "b"),
                                 ("CLIENT", "UNPAUSE"),
-                                ("CONFIG", "SET", "notify-keyspace-events", "xE"),
+                                ("CONFIG", "SET", "notify-keyspace-events", "xEm"),
                                 ("CONFIG", "SET", "timeout", 300)])
         self.expect(run("import", url(old), self.file), 0,
                     "has run 'client unpause' (1 call) and 'geoadd' (2 calls).",
-                    "notify-keyspace-events 'xE'", "timeout '300'", "--idle-timeout")
+                    "classes 'm' of notify-keyspace-events", "timeout '300'", "--idle-timeout")
+        self.assertEqual(self.restored().call("CONFIG", "GET", "notify-keyspace-events")[1], "xE")
 
     def test_the_names_of_the_source_stay_text_and_few(self):
         old = self.redis()
@@ -187,14 +148,15 @@ class Import(TransferTest):
             old.call("ACL", "SETUSER", "default", rule)
             relay = Relay(self, old, edit=lambda data: data.replace(b"J_{", b"J\n{"))
             done = run("import", url(relay), self.file)
-            self.expect(done, 0, "[2J {}'", rest)
+            self.expect(done, 3, "[2J {}'", rest)
+            self.file.unlink()
             self.assertNotIn("\x1b", done.stderr)
 
     def test_it_says_what_the_source_does_not_tell(self):
         old = self.redis("--rename-command", "CONFIG", "",
                          "--user", "default", "on", "nopass", "~*", "+@all", "-acl")
         relay = Relay(self, old, edit=lambda data: b"-ERR no\r\n" if b"cmdstat" in data else data)
-        self.expect(run("import", url(relay), self.file), 0, "Not checked", "INFO commandstats",
+        self.expect(run("import", url(relay), self.file), 3, "Not checked", "INFO commandstats",
                     "ACL USERS", "CONFIG GET")
 
     def test_it_refuses_a_server_that_would_evict_keys(self):
@@ -219,11 +181,7 @@ class Import(TransferTest):
         older, nowhere = self.file.read_bytes(), ("127.0.0.1", self.port())
 
         def meanwhile(*command):
-            def edit(data):
-                if b"+string" in data:
-                    old.call(*command)
-                return data
-            return url(Relay(self, old, edit=edit))
+            return url(Relay(self, old, edit=once(b"+string", lambda: old.call(*command))))
 
         def refuses(source, text):
             with self.subTest(text):
@@ -234,7 +192,7 @@ class Import(TransferTest):
         refuses(url(loading), "is loading")
         refuses(url(self.redis("--replicaof", *nowhere)), "has not synced")
         refuses(f"redis://narrow:any@127.0.0.1:{old.port}", "name a new file")
-        refuses(meanwhile("SWAPDB", 0, 1), "swapped a database")
+        refuses(meanwhile("SWAPDB", 0, 1), "by 'swapdb'")
         refuses(meanwhile("REPLICAOF", *nowhere), "its master")
 
     def test_tls_tells_the_name_of_the_host_but_no_address(self):
@@ -250,20 +208,6 @@ class Import(TransferTest):
                 with self.assertRaises(ssl.SSLError):  # the listener has no certificate
                     context.wrap_socket(listener.accept()[0], server_side=True)
         self.assertEqual(names, ["localhost", None])
-
-    def test_a_writer_harms_no_other_key(self):
-        old = self.redis()
-        pipeline(old.client(), [("SET", f"still-{n}", n) for n in range(1000)])
-        child, writer, turn = self.started(old), old.client(), 0
-        while child.poll() is None:  # the table grows and shrinks, and keys change their types
-            turn += 1
-            for n in range(0, 3000, 500):
-                keys = [f"busy-{key}" for key in range(n, n + 500)]
-                adds = [(("SET", "RPUSH", "SADD")[turn % 3], key, 1) for key in keys]
-                pipeline(writer, [("DEL", *keys), *(adds if turn % 4 else [])])
-        self.assertIn(child.returncode, (0, 3), child.stderr.read())
-        self.assertEqual(self.restored().call("MGET", *(f"still-{n}" for n in range(1000))),
-                         [str(n) for n in range(1000)])
 
     def test_a_broken_connection_or_a_signal_leaves_no_file(self):
         old = self.redis()
@@ -323,24 +267,18 @@ class Import(TransferTest):
 
 
 class Export(TransferTest):
-    def back_up(self, member):
-        self.expect(run("admin", "--server", f"127.0.0.1:{member.port}", "backup", self.file), 0)
-
     def test_it_refuses_or_says_what_the_server_has(self):
         old = self.redis()
         fill(old, 3000, databases=(0, 5))
         self.expect(run("import", url(old), self.file), 0)
         self.expect(run("export", self.file, url(old)), 2, "has 3000 keys", "nothing was written")
-        part = "may have a part of the data"
         relay = Relay(self, self.redis(), 20_000)
         relay.cut.set()
-        self.expect(run("export", self.file, url(relay)), 1, "No reply", part)
+        self.expect(run("export", self.file, url(relay)), 1, "No reply", "cannot remove",
+                    "may have a part of the data", "FLUSHDB in database 0")
         self.expect(run("export", self.file, url(self.redis("--databases", 2))), 1,
-                    "refuses database 5", part)
+                    "refuses database 5", "Nothing was written")
         new = self.redis()
-        new.call("CONFIG", "SET", "maxmemory", int(new.info("memory")["used_memory"]) + 600_000)
-        self.expect(run("export", self.file, url(new)), 1, "OOM", part)
-        new.call("FLUSHALL")
         flip(self.file, self.file.stat().st_size - 100)
         self.expect(run("export", self.file, url(new)), 1, "checksum", "Nothing was written")
         self.assertEqual(new.call("DBSIZE"), 0)

@@ -3,6 +3,7 @@
 import hashlib
 
 from server.support.rescue import inspected, run
+from server.support.servers import Client
 from server.support.transfer import TransferTest, fill, pipeline, url
 
 COPIED = {"shop": "on >secret >second ~shop:* %R~key:* &news +@all -@dangerous -geoadd",
@@ -42,7 +43,7 @@ class Users(TransferTest):
         pipeline(old.client(), [("ACL", "SETUSER", name, *rules)
                                 for name, (rules, _) in LEFT_OUT.items()])
         done = run("import", f"redis://reader:secret@127.0.0.1:{old.port}", self.file)
-        self.expect(done, 0, "has 3 users", "store version 5")
+        self.expect(done, 3, "has 3 users", "store version 5", "lacks 5 users")
         for name, (_, reason) in LEFT_OUT.items():
             self.assertRegex(done.stderr, f"Not copied: user '{name}'.*{reason}")
         self.assertNotIn("'default'", done.stderr)
@@ -57,15 +58,49 @@ class Users(TransferTest):
 
     def test_a_backup_without_users_needs_no_new_version(self):
         old = self.source()
-        old.call("ACL", "SETUSER", "default", "-acl|list")
-        self.expect(run("import", url(old), self.file), 0, "'reader', 'retired' and 'shop'",
-                    "ACL LIST")
+        self.expect(run("import", "--no-users", url(old), self.file), 0)
         self.assertEqual(self.version(), 2)
-        old.call("ACL", "SETUSER", "default", "+acl|list")
+        self.file.unlink()
         old.call("ACL", "DELUSER", *COPIED)
         old.call("ACL", "SETUSER", "two", *LEFT_OUT["two"][0])
-        self.expect(run("import", url(old), self.file), 0, "Not copied: user 'two'")
+        self.expect(run("import", url(old), self.file), 3, "Not copied: user 'two'")
         self.assertEqual(self.version(), 2)
+
+    def test_hidden_users_are_a_gap_that_replaces_no_backup(self):
+        old = self.source()
+        old.call("ACL", "SETUSER", "default", "-acl|list")
+        self.expect(run("import", url(old), self.file), 3, "'reader', 'retired' and 'shop'",
+                    "ACL LIST")
+        older = self.file.read_bytes()
+        self.expect(run("import", url(old), self.file), 1, "lacks 3 users", "name a new file")
+        self.expect_only(older)
+        self.expect(run("import", "--no-users", url(old), self.file), 0)
+
+    def test_a_client_without_a_login_gets_no_more_than_at_the_source(self):
+        for rules in ("off", ">secret", "-flushall", "resetkeys ~public:*"):
+            for flags in ((), ("--no-users",)):
+                with self.subTest(rules=rules, flags=flags):
+                    old = self.source()
+                    old.call("ACL", "SETUSER", "default", *rules.split())
+                    done = run("import", *flags, f"redis://reader:secret@127.0.0.1:{old.port}",
+                               self.file)
+                    self.expect(done, 0, "'default' off", "ACL SETUSER default on")
+                    member = self.restored_for_admin()
+                    with Client(member.port) as stranger:
+                        self.assertRegex(stranger.call("GET", "key:0"), "^-NOAUTH")
+                        self.assertEqual(member.call("ACL", "SETUSER", "default", "on"), "OK")
+                    with Client(member.port) as stranger:
+                        self.assertEqual(stranger.call("GET", "key:0"), "0")
+                    member.stop()
+
+    def test_an_export_opens_no_data_that_needs_a_login(self):
+        old, new = self.source(), self.redis()
+        old.call("ACL", "SETUSER", "default", "off")
+        self.expect(run("import", f"redis://reader:secret@127.0.0.1:{old.port}", self.file), 0)
+        self.expect(run("export", self.file, url(new)), 2, "lets every client in")
+        self.assertEqual(new.call("DBSIZE"), 0)
+        new.call("CONFIG", "SET", "requirepass", "secret")
+        self.expect(run("export", self.file, f"redis://:secret@127.0.0.1:{new.port}"), 0)
 
     def test_the_notes_name_what_would_let_strangers_in_and_what_vanishes(self):
         old = self.source()
@@ -74,11 +109,10 @@ class Users(TransferTest):
         old.call("ACL", "SETUSER", "reader", "+function|list")
         source = f"redis://reader:secret@127.0.0.1:{old.port}"
         old.call("ACL", "SETUSER", "default", "-flushall")
-        self.expect(run("import", source, self.file), 0, "limits the user 'default'",
+        self.expect(run("import", source, self.file), 0, "the user 'default' off",
                     "users 'reader', 'retired' and 'shop'", "--no-users", "libraries 'billing'")
-        old.call("ACL", "SETUSER", "default", "off")
-        self.expect(run("import", "--no-users", source, self.file), 0, "ACL SETUSER default off")
-        self.assertEqual(self.restored().call("ACL", "USERS"), ["default"])
+        self.expect(run("import", "--no-users", source, self.file), 0)
+        self.assertEqual(self.restored_for_admin().call("ACL", "USERS"), ["default"])
 
     def test_a_rule_for_an_unknown_command_needs_version_6(self):
         member = self.single()
@@ -89,18 +123,26 @@ class Users(TransferTest):
     def test_users_beyond_the_limit_are_named(self):
         old = self.redis()
         pipeline(old.client(), [("ACL", "SETUSER", f"u{n:04}") for n in range(1025)])
-        self.expect(run("import", url(old), self.file), 0, "has 1024 users",
+        self.expect(run("import", url(old), self.file), 3, "has 1024 users",
                     "user 'u1024'. A cluster has at most 1024 users")
         self.assertEqual(self.restored().call("DBSIZE"), 0)
 
-    def test_an_export_copies_the_keys_and_says_that_it_omits_the_users(self):
+    def test_an_export_copies_each_user_with_all_its_rules_or_names_it(self):
         old, new = self.source(), self.redis()
         self.expect(run("import", url(old), self.file), 0)
         member = self.restored()
-        self.expect(run("admin", "--server", f"127.0.0.1:{member.port}", "backup", self.file), 0)
-        self.expect(run("export", self.file, url(new)), 0, "Wrote 12 keys", "Not copied: 3 users")
+        self.back_up(member)
+        self.expect(run("export", self.file, url(new)), 0, "Wrote 12 keys and 3 users")
         self.assertEqual(self.expect_equal(old, new), 12)
-        self.assertEqual(new.call("ACL", "USERS"), ["default"])
+        for name in COPIED:
+            self.assertEqual(outcomes(new, name, "secret"), outcomes(old, name, "secret"))
+        member.call("ACL", "SETUSER", "team", "on", ">secret", "~*", "+@all", "db=1")
+        self.back_up(member)
+        pipeline(new.client(), [("FLUSHALL",), ("ACL", "SETUSER", "shop", "off")])
+        self.expect(run("export", self.file, url(new)), 3, "Not copied: user 'team'",
+                    "lacks 1 user", "a user 'shop' already")
+        self.assertEqual({outcomes(new, name, "secret") for name in ("team", "shop")},
+                         {"-WRONGPASS"})
 
     def test_inspect_and_recover_read_a_snapshot_with_users(self):
         old = self.source()

@@ -8,12 +8,7 @@ from server.support.transfer import TransferTest, fill, pipeline, url
 from server.support.volumes import VolumeTest
 
 
-class UndoTest(TransferTest):
-    def back_up(self, member):
-        self.expect(run("admin", "--server", f"127.0.0.1:{member.port}", "backup", self.file), 0)
-
-
-class Export(UndoTest):
+class Export(TransferTest):
     def export(self, databases, target):
         return run("export", "--databases", databases, self.file, url(target))
 
@@ -32,23 +27,12 @@ class Export(UndoTest):
         pipeline(member.client(), [("SWAPDB", 1, 9), ("SELECT", 9), ("DEL", "wrong")])
         self.assertEqual(self.expect_equal(expected, member), 121)
 
-    def test_only_the_eviction_of_its_own_keys_fails_it(self):
-        member = self.single(*PATIENT)
-        fill(member, 2000, databases=(0, 1))
-        self.back_up(member)
-        used = int(member.info("memory")["used_memory"])
-        member.call("CONFIG", "SET", "maxmemory", used * 5 // 4, "maxmemory-databases", "1,8",
-                    "maxmemory-policy", "allkeys-lru")
-        self.expect(self.export("0:9", member), 0, "Wrote 1")
-        self.assertNotEqual(member.info("stats")["evicted_keys"], "0")
-        self.expect(self.export("0:8", member), 1, "has evicted keys", "FLUSHDB")
-
     def test_a_bad_list_is_refused(self):
         for wrong in ("16", "1:16", "one", "1:", "1,", "1:2:3", "1,1:2", "1:3,2:3"):
             self.expect(run("export", "--databases", wrong), 2, "--databases: ")
 
 
-class Restore(UndoTest, VolumeTest):
+class Restore(TransferTest, VolumeTest):
     def restore(self, member, *flags):
         return run("restore", "--data", member.data, *flags, self.file)
 

@@ -1,9 +1,15 @@
 """What the tests of `import` and `export` share: data of all types, and its comparison."""
 
 import contextlib
+import glob
+import select
+import socket
+import subprocess
+import threading
 
-from server.support.rescue import RescueTest
-from server.support.servers import encode
+from server.support.rescue import RescueTest, run
+from server.support.servers import PROGRAM, encode
+from support.process import PATIENCE
 
 # Makes the keys ARGV[1] to ARGV[2]. The types take turns, and each seventh key has a deadline.
 FILL = """
@@ -31,6 +37,7 @@ STREAM_FIELDS = {"length", "last-generated-id", "max-deleted-entry-id", "entries
                  "recorded-first-entry-id", "entries", "groups"}
 # An import takes the time of a group's further deliveries from their age.
 EXACT_DELIVERIES = 128
+FAKETIME = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
 
 
 def pipeline(client, commands):
@@ -94,6 +101,64 @@ def url(server):
     return f"redis://127.0.0.1:{server.port}"
 
 
+def shifted(hours):
+    """The words that run a program with a wrong wall clock."""
+    return ["env", f"LD_PRELOAD={FAKETIME[0]}", f"FAKETIME={hours:+}h",
+            "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"]
+
+
+def once(marker, action):
+    """An `edit` for a Relay, which acts before the first piece with these bytes passes."""
+    actions = [action]
+
+    def edit(data):
+        if marker in data and actions:
+            actions.pop()()
+        return data
+    return edit
+
+
+class Relay:
+    """Passes one connection on to a server. `edit` gets each piece of its replies.
+
+    After `limit` bytes of replies it stalls, and ends the connection once `cut` is set. Only if it
+    `returns`, it then passes a second one.
+    """
+
+    def __init__(self, test, server, limit=1 << 60, edit=bytes, returns=False):
+        self.listener = test.enterContext(socket.create_server(("127.0.0.1", 0)))
+        self.listener.settimeout(PATIENCE)
+        self.port = self.listener.getsockname()[1]
+        self.stalls, self.cut = threading.Event(), threading.Event()
+        limits = [limit, 1 << 60] if returns else [limit]
+        thread = threading.Thread(target=self.run, args=(server, limits, edit))
+        thread.start()
+        test.addCleanup(thread.join)
+        test.addCleanup(self.cut.set)
+
+    def run(self, server, limits, edit):
+        while limits:
+            limit = limits.pop(0)
+            with (contextlib.suppress(OSError), self.listener.accept()[0] as near,
+                  socket.create_connection(("127.0.0.1", server.port)) as far):
+                if not limits:
+                    self.listener.close()
+                self.connect(near, far, limit, edit)
+
+    def connect(self, near, far, limit, edit):
+        while limit > 0:
+            ready = select.select([near, far], [], [])[0][0]
+            if not (data := ready.recv(1 << 16)):
+                return
+            if ready is near:
+                far.sendall(data)
+            else:
+                near.sendall(edit(data)[:limit])
+                limit -= len(data)
+        self.stalls.set()
+        self.cut.wait()
+
+
 class TransferTest(RescueTest):
     def setUp(self):
         super().setUp()
@@ -102,6 +167,29 @@ class TransferTest(RescueTest):
 
     def restored(self, *flags):
         return self.plain_member().start("--restore", self.file, *flags)
+
+    def restored_for_admin(self):
+        """A member at which the tests log in as the admin. Clients have no password."""
+        secret = self.folder / "admin-password"
+        secret.touch(0o600)
+        secret.write_text("secret of the admin", "utf-8")
+        member = self.plain_member()
+        member.password = "secret of the admin"
+        return member.start("--restore", self.file, "--admin-password-file", secret)
+
+    def back_up(self, member):
+        self.expect(run("admin", "--server", f"127.0.0.1:{member.port}", "backup", self.file), 0)
+
+    def expect_only(self, data):
+        """The folder of the backup has a file with these bytes, or is empty."""
+        self.assertEqual({each.name: each.read_bytes() for each in self.file.parent.iterdir()},
+                         {self.file.name: data} if data else {})
+
+    def begin(self, *words, stderr=subprocess.PIPE):
+        child = self.enterContext(subprocess.Popen([PROGRAM, *words], stdout=subprocess.DEVNULL,
+                                                   stderr=stderr))
+        self.addCleanup(child.kill)
+        return child
 
     def expect_equal(self, original, *copies):
         """Compares each key of each database. Returns their number."""
