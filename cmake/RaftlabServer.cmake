@@ -51,6 +51,11 @@ file(GLOB member CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/src/server/se
      "${PROJECT_SOURCE_DIR}/src/server/serve/member/*.cpp")
 raftlab_floor(serve COLD HOT ${member} LINKS redis runtime node wal machine trace text raft posix
               PACKAGES nlohmann_json)
+if(TARGET raftlab_serve_test_support)
+  # The tests of transfer/ draw commands, and keep their files in memory.
+  target_link_libraries(raftlab_serve_test_support INTERFACE raftlab_redis_test_support
+                                                             raftlab_wal_test_support)
+endif()
 raftlab_floor(torment COLD LINKS serve runtime node linear text raft posix PACKAGES nlohmann_json)
 if(RAFTLAB_BUILD_TESTS)
   raftlab_floor(simulator LINKS torment serve redis runtime node wal machine linear text raft posix

@@ -1,5 +1,6 @@
 """An `export` gives all of the data, or fails and leaves its target as it was."""
 
+import contextlib
 import signal
 import unittest
 
@@ -11,6 +12,7 @@ from support.process import PATIENCE
 
 MIB = 1 << 20
 REMOVED = "has removed all that it wrote"
+FIRST_PUSH = rb"(?m)^:\d{4}\r"  # the reply has the length of the list
 
 
 def in_database(server, number, *commands):
@@ -110,14 +112,14 @@ class Meanwhile(ExportTest):
 
         def flood():
             in_database(member, 1, *(("SET", n, "x" * MIB) for n in range(30)), ("FLUSHDB",))
-        done = self.undo(Relay(self, member, edit=once(b":10", flood)))
+        done = self.undo(Relay(self, member, edit=once(FIRST_PUSH, flood)))
         self.expect(done, 1, "key 'jobs' in database 9", "evicted", REMOVED)
         self.assertEqual(in_database(member, 9, ("DBSIZE",)), 0)
 
     def test_the_key_of_another_client_fails_it_and_stays(self):
         self.with_jobs(7000, 1000)
         new = self.redis()
-        intrude = once(b":10", lambda: in_database(new, 9, ("SET", "theirs", 1)))
+        intrude = once(FIRST_PUSH, lambda: in_database(new, 9, ("SET", "theirs", 1)))
         self.expect(self.undo(Relay(self, new, edit=intrude)), 1, "have added 1 key")
         self.assertEqual(in_database(new, 9, ("KEYS", "*")), ["theirs"])
 
@@ -134,7 +136,7 @@ class Meanwhile(ExportTest):
         member = self.with_jobs(7000, 1000)
         for how in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
             children = []
-            stop = once(b":10", lambda children=children, how=how: children[0].send_signal(how))
+            stop = once(FIRST_PUSH, lambda children=children, how=how: children[0].send_signal(how))
             children.append(self.begin("export", "--databases", "0:9", self.file,
                                        url(Relay(self, member, edit=stop))))
             self.assertEqual(children[0].wait(PATIENCE), 130)
@@ -144,16 +146,17 @@ class Meanwhile(ExportTest):
 
 @unittest.skipUnless(FAKETIME, "libfaketime is missing (Debian: apt-get install libfaketime)")
 class Clocks(ExportTest):
+    @contextlib.contextmanager
     def member_off_by(self, hours):
         member = self.plain_member()
         member.command = [*shifted(hours), *member.command]
-        self.addCleanup(member.stop)  # libfaketime cleans up only after a clean stop
-        return member.start()
+        yield member.start()
+        member.stop()  # libfaketime cleans up only after a clean stop
 
     def test_keys_and_fields_keep_their_ttls_whichever_clock_is_wrong(self):
         for old_hours, new_hours in ((0, 48), (0, -48), (48, 0)):
-            with self.subTest(old=old_hours, new=new_hours):
-                old, new = self.member_off_by(old_hours), self.member_off_by(new_hours)
+            with (self.subTest(old=old_hours, new=new_hours), self.member_off_by(old_hours) as old,
+                  self.member_off_by(new_hours) as new):
                 pipeline(old.client(), [*(("SET", n, n, "EX", 36_000) for n in range(1000)),
                                         ("HSETEX", "h", "EX", 36_000, "FIELDS", 1, "f", "v")])
                 self.back_up(old)
@@ -163,10 +166,18 @@ class Clocks(ExportTest):
                         *in_database(new, 9, ("HTTL", "h", "FIELDS", 1, "f"))]
                 self.assertEqual([round(each / 3600) for each in left], [10, 10])
 
+    def test_a_user_without_the_time_moves_no_ttl(self):
+        member = self.single(*PATIENT)
+        member.call("SET", "lease", 1, "EX", 36_000)
+        member.call("ACL", "SETUSER", "team", "on", ">secret", "~*", "+@all", "-time")
+        self.back_up(member)
+        login = f"redis://team:secret@127.0.0.1:{member.port}"
+        self.expect(run("export", "--databases", "0:9", self.file, login), 1, "+time")
+        self.expect(run("import", "--no-users", login, self.file), 1, "+time")
+
     def test_an_import_keeps_them_too(self):
         for hours in (48, -48):
-            with self.subTest(hours):
-                old = self.member_off_by(hours)
+            with self.subTest(hours), self.member_off_by(hours) as old:
                 old.call("SET", "lease", 1, "EX", 36_000)
                 self.expect(run("import", url(old), self.file), 0)
                 self.assertEqual(round(self.restored().call("TTL", "lease") / 3600), 10)

@@ -17,7 +17,7 @@ BINARY = bytes(range(256))
 LAST_ID = f"{2**64 - 1}-{2**64 - 1}"
 # The user that docs/reference/migrating.md makes.
 READER = ("--user", "reader", "on", ">p@ss:/%", "~*", "+@read", "+@connection", "+info",
-          "+acl|list")
+          "+time", "+acl|list")
 
 
 def odd_values():
@@ -175,13 +175,13 @@ class Import(TransferTest):
         self.expect(run("import", url(old), self.file), 0, "maxmemory-policy 'allkeys-lru'")
 
     def test_an_incomplete_read_leaves_the_older_backup(self):
-        old = self.redis("--user", "narrow", "on", "nopass", "~app:*", "+@all")
+        old = self.redis("--user", "narrow", "on", ">any", "~app:*", "+@all")
         old.call("SET", "x", 1)
         self.expect(run("import", url(old), self.file), 0)
         older, nowhere = self.file.read_bytes(), ("127.0.0.1", self.port())
 
         def meanwhile(*command):
-            return url(Relay(self, old, edit=once(b"+string", lambda: old.call(*command))))
+            return url(Relay(self, old, edit=once(rb"\+string", lambda: old.call(*command))))
 
         def refuses(source, text):
             with self.subTest(text):

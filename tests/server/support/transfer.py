@@ -2,6 +2,7 @@
 
 import contextlib
 import glob
+import re
 import select
 import socket
 import subprocess
@@ -107,12 +108,12 @@ def shifted(hours):
             "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"]
 
 
-def once(marker, action):
-    """An `edit` for a Relay, which acts before the first piece with these bytes passes."""
+def once(pattern, action):
+    """An `edit` for a Relay, which acts before the first piece with this pattern passes."""
     actions = [action]
 
     def edit(data):
-        if marker in data and actions:
+        if actions and re.search(pattern, data):
             actions.pop()()
         return data
     return edit

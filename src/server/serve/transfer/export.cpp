@@ -1,5 +1,4 @@
 // The command line of `export`.
-#include <csignal>
 #include <memory>
 
 #include "runtime/backup_path.h"
@@ -26,17 +25,9 @@ More: docs/server/migrating.md, docs/server/undoing.md.
 Exit codes: 0 done, 1 failed, 2 a bad flag or file, no connection, or a target that is not
 empty or too open, 3 all keys are written, but the target has refused users.)";
 
-// The end of a terminal's session is a stop like Ctrl-C, unless it is ignored, as under nohup.
-void stopAtHangup() {
-  struct sigaction action = {};
-  if (::sigaction(SIGHUP, nullptr, &action) != 0 || action.sa_handler == SIG_IGN) return;
-  if (::sigaction(SIGINT, nullptr, &action) == 0) ::sigaction(SIGHUP, &action, nullptr);
-}
-
 // After a failure, `leftovers` says what the target has.
 int exportBackup(const Arguments& arguments, const DatabaseChoice& choice, std::string& leftovers) {
   arguments.checkOperands(1, "FILE redis://HOST:PORT");
-  stopAtHangup();
   const auto place = require(runtime::BackupPath::of(arguments.operands[0]), exitBadInput);
   const BackupItems backup(require(wal::openBackup(*place.folder, place.name), exitBadInput));
   Remote remote(Endpoint::of(arguments.operands[1], arguments, patienceAfterStop));

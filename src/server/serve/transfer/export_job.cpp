@@ -117,6 +117,7 @@ void ExportJob::plan() {
     planCommands(database, *item);
   });
   requireLiveKeys();
+  if (hasDeadlines_) clock_.requireKnown();
   for (const auto& [database, keys] : planned_) remote_.select(database);
   if (hasFieldDeadlines_ && !remote_.knows({"HPEXPIRETIME", scratchKey_, "FIELDS", "1", ""})) {
     throw Failure("The backup has TTLs of hash fields, which " + remote_.address() +
@@ -216,8 +217,8 @@ void ExportJob::checkCounts(const RemoteInfo& beforeCheck) {
   progress_.begin("Counting", keys_);
   visit([&](auto database, const auto& item) { live[database] += item->end() > now ? 1U : 0U; });
   for (const auto& [database, keys] : planned_) {
-    const std::uint64_t least = mayHide ? keys : live[database];
-    if (found[database] >= least && found[database] <= keys && least == live[database]) continue;
+    const bool isInDoubt = mayHide && live[database] < keys;
+    if (found[database] >= live[database] && found[database] <= keys && !isInDoubt) continue;
     throw Failure(std::format(
         "Database {} of {} has {}, and should have {}. The target has evicted keys, or another "
         "client has written there. Raise its maxmemory, keep clients off it, and try again.",

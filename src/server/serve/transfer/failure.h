@@ -34,19 +34,6 @@ auto require(auto result, int exitCode = exitFailure) {
 
 // Runs a subcommand, which Ctrl-C may interrupt, and returns its exit code. It prints a Failure,
 // and then what `outcome` says of the data.
-inline int runTransfer(const std::function<int()>& run,
-                       const std::function<std::string()>& outcome) {
-  catchStopSignals();
-  try {
-    return run();
-  } catch (const Failure& failure) {
-    if (isStopRequested()) {
-      printError("Interrupted. " + outcome());
-      return exitInterrupted;
-    }
-    printError(failure.what() + (failure.exitCode == exitBadInput ? "" : " " + outcome()));
-    return failure.exitCode;
-  }
-}
+int runTransfer(const std::function<int()>& run, const std::function<std::string()>& outcome);
 
 }  // namespace raft::serve::transfer

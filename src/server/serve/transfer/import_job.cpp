@@ -138,6 +138,7 @@ void ImportJob::readOne(redis::DatabaseIndex number, const RemoteInfo::Database&
 }
 
 void ImportJob::add(redis::DatabaseIndex number, redis::ItemPointer item) {
+  if (item->deadline() != redis::never || item->hasFieldDeadlines()) clock_.requireKnown();
   redis::Item::setMetadata(item, item->deadline(), head_.revision);
   moveTimes(item, clock_.start(), head_.now);
   largestPart_ = std::max(largestPart_, largestPartOf(*item));

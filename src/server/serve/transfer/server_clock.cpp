@@ -59,6 +59,12 @@ redis::Millis ServerClock::now() {
       remote_.address(), jump > 0 ? "ahead" : "back", std::abs(jump) / 1000));
 }
 
+void ServerClock::requireKnown() const {
+  if (isKnown_) return;
+  throw Failure(remote_.address() + " refuses TIME, and TTLs count by its clock. Give the user " +
+                "the rule +time there.");
+}
+
 // A user with few rights may lack TIME.
 redis::Millis ServerClock::ask() {
   remote_.send({"TIME"});
@@ -68,6 +74,7 @@ redis::Millis ServerClock::ask() {
   }
   if (time.errorCode() != "NOPERM" && time.errorCode() != "ERR") remote_.refuses("TIME", time);
   const auto micros = redis::parseInteger(remote_.info().field("server_time_usec"));
+  if (!micros) isKnown_ = false;
   return micros ? *micros / 1000 : clocks_.wall();
 }
 

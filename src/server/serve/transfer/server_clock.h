@@ -15,8 +15,7 @@ struct Clocks {
   std::function<redis::Millis()> steady;
 };
 
-// Each function that asks the server requires that no reply is outstanding. A server that tells no
-// time is taken to have this machine's.
+// Each function that asks the server requires that no reply is outstanding.
 class ServerClock {
  public:
   // Asks the server.
@@ -26,6 +25,8 @@ class ServerClock {
   redis::Millis start() const { return start_; }
   // This machine's time at that moment. It is start() if the two clocks agree.
   redis::Millis localStart() const { return localStart_; }
+  // Call it before a TTL moves. Throws a Failure if the server has told no time.
+  void requireKnown() const;
   // The server's time, without a question.
   redis::Millis estimate() const { return start_ + (clocks_.steady() - steadyStart_); }
   // Asks the server. Throws a Failure if its clock has jumped since start().
@@ -36,6 +37,7 @@ class ServerClock {
 
   Remote& remote_;
   Clocks clocks_;
+  bool isKnown_ = true;  // else this machine's time stands in
   redis::Millis steadyStart_;
   redis::Millis start_;
   redis::Millis localStart_;

@@ -17,9 +17,10 @@
 #include "serve/transfer/transfer_test_support.h"
 #include "wal/memory_folder_test_support.h"
 
-namespace raft::serve::transfer::testing_support {
+namespace raft::serve::transfer::transfer_test {
 namespace {
 
+using namespace testing_support;
 using redis::Millis;
 using std::to_string;
 using Kind = Server::Kind;
@@ -341,4 +342,4 @@ TEST(Transfer, TheLargestValuesOfTheDefaultLimitsGoThereAndBack) {
 }
 
 }  // namespace
-}  // namespace raft::serve::transfer::testing_support
+}  // namespace raft::serve::transfer::transfer_test
