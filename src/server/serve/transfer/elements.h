@@ -1,7 +1,8 @@
-// Ways to walk through a value, which the writer, the checker and the planning share.
+// What the writer, the checker and the planning need of a value's elements.
 #pragma once
 #include <algorithm>
 #include <cstdint>
+#include <string>
 
 #include "redis/keyspace/item.h"
 #include "redis/keyspace/stream_groups.h"
@@ -19,6 +20,11 @@ void forEachAt(const redis::Elements& elements, redis::streams::Positions positi
 void forEachGroup(const redis::Elements& stream, const auto& visit) {
   forEachAt(stream, redis::streams::groupsOf(stream),
             [&](redis::Element element) { visit(redis::streams::groupFrom(element)); });
+}
+
+// A client can set a counter to the highest number that a command takes, and then count on.
+inline std::string counterText(std::uint64_t count) {
+  return std::to_string(std::min<std::uint64_t>(count, INT64_MAX));
 }
 
 // Both parts of the largest element together. It is 0 for a string.

@@ -204,21 +204,22 @@ void ExportJob::check() {
   checkCounts(before);
 }
 
-// A key may have gone after its check. Redis counts expired keys until it frees them, so these
-// could hide an eviction there.
+// The target may have evicted a key after its check. A key that expires during the count could hide
+// that, and so could any expired one in Redis, which counts it until it frees it. So after an
+// eviction, those must be there, too.
 void ExportJob::checkCounts(const RemoteInfo& beforeCheck) {
+  const redis::Millis begin = hasDeadlines_ && info_.isOfRaftlab() ? clock_.now() : 0;
   Counts found;
   for (const auto& [database, keys] : planned_) found[database] = countKeys(database);
-  const redis::Millis now = hasDeadlines_ ? clock_.now() : 0;
-  const bool mayHide = !info_.isOfRaftlab() &&
-                       remote_.info().field("evicted_keys") != beforeCheck.field("evicted_keys");
-  if (found == planned_ && !mayHide) return;
+  const redis::Millis end = hasDeadlines_ ? clock_.now() : 0;
+  if (found == planned_) return;
+  const bool hasEvicted = remote_.info().count("evicted_keys") != beforeCheck.count("evicted_keys");
+  const redis::Millis liveFrom = hasEvicted ? begin : end + 1;
   Counts live;
   progress_.begin("Counting", keys_);
-  visit([&](auto database, const auto& item) { live[database] += item->end() > now ? 1U : 0U; });
+  visit([&](auto number, const auto& item) { live[number] += item->end() >= liveFrom ? 1U : 0U; });
   for (const auto& [database, keys] : planned_) {
-    const bool isInDoubt = mayHide && live[database] < keys;
-    if (found[database] >= live[database] && found[database] <= keys && !isInDoubt) continue;
+    if (found[database] >= live[database] && found[database] <= keys) continue;
     throw Failure(std::format(
         "Database {} of {} has {}, and should have {}. The target has evicted keys, or another "
         "client has written there. Raise its maxmemory, keep clients off it, and try again.",

@@ -231,7 +231,7 @@ void ItemChecker::askAboutPending(const redis::Elements& stream, const streams::
     const std::uint64_t rowBytes = owner.size() + (4 * framingPerWordBytes);
     if (!cells.empty() && bytes + rowBytes > pageBytes_) ask();
     cells.insert(cells.end(),
-                 {pending.id.text(), std::string(owner), to_string(pending.deliveryCount)});
+                 {pending.id.text(), std::string(owner), counterText(pending.deliveryCount)});
     bytes += rowBytes;
   });
   if (!cells.empty()) ask();

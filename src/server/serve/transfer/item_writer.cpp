@@ -170,7 +170,7 @@ void ItemWriter::writeGroup(const redis::Elements& stream, const streams::Group&
     const streams::Pending pending = streams::pendingFrom(stream, group, element);
     send_({"XCLAIM", key_, name, std::string(streams::ownerOf(stream, group, pending)), "0",
            pending.id.text(), "TIME", std::to_string(pending.deliveryTime), "RETRYCOUNT",
-           std::to_string(pending.deliveryCount), "FORCE", "JUSTID"});
+           counterText(pending.deliveryCount), "FORCE", "JUSTID"});
   });
 }
 
@@ -178,8 +178,8 @@ void ItemWriter::writeGroup(const redis::Elements& stream, const streams::Group&
 void ItemWriter::writeCounters(const redis::Elements& stream) {
   const streams::Metadata metadata = streams::metadataOf(stream);
   if (!options_.hasStreamCounters) return send_({"XSETID", key_, metadata.lastId.text()});
-  send_({"XSETID", key_, metadata.lastId.text(), "ENTRIESADDED",
-         std::to_string(metadata.entriesAdded), "MAXDELETEDID", metadata.maxDeletedId.text()});
+  send_({"XSETID", key_, metadata.lastId.text(), "ENTRIESADDED", counterText(metadata.entriesAdded),
+         "MAXDELETEDID", metadata.maxDeletedId.text()});
   forEachGroup(stream, [&](const streams::Group& group) {
     if (group.entriesRead < 0) return;
     send_({"XGROUP", "SETID", key_, std::string(group.name), group.lastDeliveredId.text(),

@@ -124,7 +124,7 @@ enum class Trouble : std::uint8_t {
   Flood,  // another team's cache pushes the copy out
   ClockJump,
   BrokenConnection,
-  Intruder,  // a client deletes a key of the copy
+  Intruder,  // a client deletes a key while the copy is written
   Count
 };
 
@@ -201,11 +201,12 @@ class ExportRun {
     if (!isWriting || hasCounted_) return true;
     world_.tick(target_);
     if (trouble_ == Trouble::Neighbour) expectOk(target_, {"INCR", "neighbour"}, other);
+    isChecking_ |= command[0] == "PEXPIRETIME";
     if (steps_++ != strikeAt_ || trouble_ < Trouble::Flood) return true;
     mayFail_ = true;
     if (trouble_ == Trouble::Flood) flood();
     if (trouble_ == Trouble::ClockJump) jump();
-    if (trouble_ == Trouble::Intruder) intrude();
+    if (trouble_ == Trouble::Intruder && !isChecking_) intrude();
     return trouble_ != Trouble::BrokenConnection;
   }
 
@@ -253,6 +254,7 @@ class ExportRun {
   Trouble trouble_;
   std::uint64_t strikeAt_ = 0;
   std::uint64_t steps_ = 0;
+  bool isChecking_ = false;
   bool hasCounted_ = false;
   bool mayFail_ = false;
 };

@@ -98,6 +98,7 @@ std::vector<redis::InfoSection> infoOf(const Server& server) {
   redis::Fields fields = {
       {"used_memory", to_string(data.countedBytes(server.version))},
       {"maxmemory", to_string(redis::memoryLimitOf(data, server.service.limits))},
+      {"evicted_keys", to_string(server.evictions)},
       {"maxmemory_policy", std::string(data.settings.memory.policy().name)}};
   if (server.kind == Server::Kind::Redis) {
     fields.emplace_back("rdb_changes_since_last_save", to_string(server.changes));
@@ -136,14 +137,16 @@ std::string shownHash(const redis::Elements& hash, redis::Millis base, redis::Mi
 }
 
 std::string shownGroup(const redis::Elements& stream, const streams::Group& group) {
-  std::string text = std::format(" group {} at {} after {}", shown(group.name),
-                                 group.lastDeliveredId.text(), group.entriesRead);
+  std::string text =
+      std::format(" group {} at {} after {}", shown(group.name), group.lastDeliveredId.text(),
+                  std::max(group.entriesRead, streams::unknownCount));
   forEachAt(stream, streams::consumersOf(stream, group),
             [&](redis::Element each) { text += " " + shown(streams::consumerFrom(each).name); });
   forEachAt(stream, streams::pendingOf(stream, group), [&](redis::Element each) {
     const streams::Pending pending = streams::pendingFrom(stream, group, each);
-    text += std::format(" {}:{}:{}", pending.id.text(),
-                        shown(streams::ownerOf(stream, group, pending)), pending.deliveryCount);
+    text +=
+        std::format(" {}:{}:{}", pending.id.text(), shown(streams::ownerOf(stream, group, pending)),
+                    counterText(pending.deliveryCount));
   });
   return text;
 }
@@ -161,12 +164,14 @@ std::string shownValue(const redis::Item& item, redis::Millis base, redis::Milli
   const streams::Metadata metadata = streams::metadataOf(elements);
   forEachGroup(elements, [&](const streams::Group& group) { text += shownGroup(elements, group); });
   return std::format("{} {} {}{}", metadata.lastId.text(), metadata.maxDeletedId.text(),
-                     metadata.entriesAdded, text);
+                     counterText(metadata.entriesAdded), text);
 }
 
 }  // namespace
 
 Server::Server(Kind ownKind, redis::Limits limits, redis::Millis now) : kind(ownKind) {
+  observer.onEvicted = [this] { ++evictions; };
+  store = redis::Store(&observer);
   clock = now;
   service.limits = limits;
   service.configuration = {{"proto-max-bulk-len", to_string(limits.requestBytes)}};

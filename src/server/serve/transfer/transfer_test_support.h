@@ -32,6 +32,8 @@ struct Server : redis::InProcessServer {
   // connection breaks.
   std::function<bool(const Words&)> beforeCommands = [](const Words&) { return true; };
   std::uint64_t changes = 0;  // by run()
+  std::uint64_t evictions = 0;
+  redis::Observer observer = {};
 };
 
 // The bytes of the file go into the server's store.
