@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <format>
+#include <limits>
 #include <map>
 #include <set>
 #include <tuple>
@@ -20,6 +21,16 @@ using linear::ValueId;
 constexpr std::uint64_t longestGap = 100'000'000;
 constexpr const char* gapTooLong =
     "no operation of a client comes within 100 MB: expected a history; remove its other lines";
+
+// The unit that the name or the form of a time tells, or nothing.
+std::string_view unitOf(const Field& time) {
+  if (time.value->kind == Form::Kind::Tagged || time.value->text.contains(':')) return "dates";
+  const std::string name = plainName(time.name->text);
+  for (const std::string_view unit : {"ns", "us", "ms"}) {
+    if (name.ends_with(unit)) return unit;
+  }
+  return {};
+}
 
 class CallReader {
  public:
@@ -58,7 +69,7 @@ class CallReader {
                     "the history ends here, and no process in it is a client: expected a number or "
                     "a name as \"process\" (a keyword, as Jepsen's :nemesis, is not a process)");
     }
-    if (mistakes_.count() == 0) finish(records.warning());
+    if (mistakes_.count() == 0) finish();
     return std::move(calls_);
   }
 
@@ -76,7 +87,7 @@ class CallReader {
     // Both the calls and the new history are in memory for a while.
     const std::uint64_t made = calls_.all.size() * (sizeof(linear::Operation) + sizeof(Told));
     return made + calls_.values.bytes() + names_.bytes() + callers_.size() * 64 +
-           linear::bytesOf(calls_.all, times_);
+           linear::bytesOf(calls_.all, calls_.others, calls_.times, times_);
   }
 
   // A record has at most one mistake, which is thrown as Unreadable.
@@ -87,7 +98,7 @@ class CallReader {
       if (isMark(record, fields)) return;
       if (isWhole(record, fields)) return takeWhole(record, fields);
       caller = callerOf(record, fields);
-      if (caller->process == none) return;
+      if (caller->process == none) return expectNoClient(fields);
       takeEvent(*caller, record, fields);
       dialect_.noteNames(fields);
       caller->misread = false;
@@ -97,8 +108,22 @@ class CallReader {
     }
   }
 
-  void finish(const std::string& warning) {
-    if (!warning.empty()) calls_.warnings.push_back(warning);
+  // The checker skips what is no client's, so that must not be an operation on the object.
+  void expectNoClient(Fields& fields) const {
+    const Form& process = *fields.read(Role::Process);
+    if (plainName(process.text).contains("nemesis")) return;
+    const Form* const type = fields.read(Role::Type);
+    const Form* const function = fields.read(Role::Function);
+    const bool calls = function ? isWord(*function) && findWord(options_.model, function->text)
+                                : fields.has(Role::Input) || fields.has(Role::Value);
+    if (!calls || (type && eventTypeOf(*type) == EventType::Info)) return;
+    unreadable(process.at,
+               "{} is not a client, but this is a client's operation: expected a number or a "
+               "string as the process",
+               process.called());
+  }
+
+  void finish() {
     try {
       dialect_.finish(calls_.notes, calls_.warnings);
     } catch (const Unreadable& e) {
@@ -189,22 +214,20 @@ class CallReader {
           form->at, "{} is not a type of event{}", text::quoted(word),
           text::suggestion(word, {"invoke", "ok", "fail", "info"}, "invoke, ok, fail or info"));
     }
-    lookAtTime(fields.read(Role::Time));
     if (type == EventType::Call) {
       called(caller, record, dialect_.requestOf(fields));
     } else {
       responded(caller, record, fields, *type);
     }
+    noteTime(fields, type == EventType::Call ? Role::Call : Role::Return);
   }
 
-  void lookAtTime(const Form* time) {
-    const auto now = time ? text::parseCount(time->text) : std::nullopt;
-    if (!now) return;
-    if (*now < time_ && calls_.note.empty()) {
-      calls_.note = std::format("{}:{}: time {} comes after {}; only the order of the lines counts",
-                                time->at.line, time->at.column, *now, time_);
-    }
-    time_ = std::max(time_, *now);
+  // Gives the event of this record its time, if the record made one.
+  void noteTime(Fields& fields, Role ownTime) {
+    if (calls_.times.size() == events_) return;
+    const Field* const field = fields.has(ownTime) ? fields.find(ownTime) : fields.find(Role::Time);
+    const std::optional<Timestamp> time = field ? timestampOf(*field->value) : std::nullopt;
+    calls_.times.resize(events_, time.value_or(std::numeric_limits<Timestamp>::quiet_NaN()));
   }
 
   void called(Caller& caller, const Form& record, const Request& request) {
@@ -234,6 +257,15 @@ class CallReader {
     if (word.function == Function::CompareAndSet && request.expected && request.value && !isPair) {
       const ValueId both[] = {told(request.expected), call.argument};
       call.argument = calls_.values.list(both);
+    }
+    const bool skipsCondition =
+        word.function == Function::CompareAndSet
+            ? isPair && told(request.expected) != told(&request.value->items[0])
+            : !isQuestion(word.function);
+    if (request.hasCondition && skipsCondition) {
+      calls_.doubts.add(Doubt::Kind::Open, request.expected->at,
+                        "the model would not compare this value: expected a cas with one old and "
+                        "one new value, or no such field");
     }
     if (word.function == Function::Write && request.version) {
       call.expected = told(request.version);
@@ -272,11 +304,13 @@ class CallReader {
                  process, calls_.values.tell(valueOf(*key, calls_.values)), call.told.function,
                  calls_.values.tell(call.key), call.told.callLine);
     }
-    answer(call, record,
-           type == EventType::Fail ? Reply{Ending::Failed, fields.read(Role::Value)}
-           : type == EventType::Ok ? dialect_.replyOfOk(fields, call.function)
-                                   : dialect_.replyOf(fields, askedBy(call, caller.isApart), true));
-    if (call.outcome != Outcome::Unknown) call.response = events_++;
+    const Reply reply = type == EventType::Fail ? dialect_.replyOfFail(fields, call.function)
+                        : type == EventType::Ok
+                            ? dialect_.replyOfOk(fields, call.function)
+                            : dialect_.replyOf(fields, askedBy(call, caller.isApart), true);
+    call.isOkEvent = type == EventType::Ok;
+    answer(call, record, reply);
+    if (reply.ending != Ending::Unknown || !reply.others.empty()) call.response = events_++;
   }
 
   Asked askedBy(const Call& call, bool isApart) const {
@@ -285,20 +319,26 @@ class CallReader {
   }
 
   void answer(Call& call, const Form& record, const Reply& reply) {
-    if (reply.ending == Ending::Unknown) return;
-    const bool reads = isQuestion(call.function);
-    // A read or a delete that finds no key has happened.
-    const bool isAbsent =
-        reply.ending == Ending::Absent && (reads || call.function == Function::Delete);
+    if (reply.ending == Ending::Unknown && reply.others.empty()) return;
     // The value of a compare-and-set may also say that it found another value.
-    const bool no = call.function == Function::CompareAndSet && reply.value &&
-                    reply.value->kind == Form::Kind::Boolean && reply.value->text == "false";
-    const bool isDone = isAbsent || (reply.ending == Ending::Done && !no);
-    call.outcome = isDone ? Outcome::Ok : Outcome::Mismatch;
-    call.failed = reply.ending == Ending::Failed;
-    call.result = isAbsent ? linear::nil : told(reply.value);
-    if (reads) call.version = told(reply.version);
-    call.told.responseLine = record.at.line;
+    const bool no = call.function == Function::CompareAndSet && reply.ending == Ending::Done &&
+                    reply.value && reply.value->kind == Form::Kind::Boolean &&
+                    reply.value->text == "false";
+    call.ending = no ? Ending::Mismatch : reply.ending;
+    call.outcome = call.ending == Ending::Done ? Outcome::Ok : Outcome::Unknown;
+    call.success = reply.success;
+    call.result = told(reply.value);
+    if (isQuestion(call.function)) call.version = told(reply.version);
+    // As in Knossos, the response may complete its call.
+    if (call.isOkEvent && call.function == Function::Write && call.argument == linear::untold) {
+      call.argument = call.result;
+    }
+    call.endLine = record.at.line;
+    if (reply.ending != Ending::Unknown) call.told.responseLine = record.at.line;
+    const auto place = static_cast<std::uint32_t>(&call - calls_.all.data());
+    for (const OtherEnding& other : reply.others) {
+      calls_.others.push_back({other.doubt, other.ending, place});
+    }
   }
 
   // Without the tag that jepsen.independent gives to [key value].
@@ -322,7 +362,7 @@ class CallReader {
     const Form* const client = fields.read(Role::Process);
     const std::uint32_t process =
         clientOf(client && client->kind != Form::Kind::Nil ? *client : firstClient_).process;
-    if (process == none) return;
+    if (process == none) return expectNoClient(fields);
     Request request = dialect_.requestOf(fields);
     if (!request.function) lacks(record, "op", "the function that was called");
     const Word& word = functionOf(*request.function);
@@ -331,6 +371,8 @@ class CallReader {
     if (!called) lacks(record, "call", "the time of its call");
     hasReturn_ = hasReturn_ || back;
     Times times(timeOfCall(*called), timeOfReturn(back));
+    expectOneUnit(*fields.find(Role::Call));
+    if (times.second != endless) expectOneUnit(*fields.find(Role::Return));
     Call& call = add(process, word, record, request);
     Reply reply = dialect_.replyOf(fields, askedBy(call, request.isApart), times.second != endless);
     if (word.function == Function::Read) findValueRead(call, request, reply);
@@ -338,15 +380,27 @@ class CallReader {
     if (back && wasSeen && times.second < times.first) {
       unreadable(back->at, "this operation returns at {}, before its call", back->text);
     }
-    if (reply.ending == Ending::Unknown || times.second < times.first) times.second = endless;
+    if (times.second < times.first || (reply.ending == Ending::Unknown && reply.others.empty())) {
+      times.second = endless;
+    }
+    // If the earliest possible return fits, every later one does.
+    if (times.second == endless && !reply.others.empty()) times.second = times.first;
     times_.push_back(times);
-    if (times.second != endless || reply.ending == Ending::Failed) answer(call, record, reply);
+    answer(call, record, reply);
+  }
+
+  void expectOneUnit(const Field& time) {
+    const std::string_view unit = unitOf(time);
+    if (unit_.empty()) unit_ = unit;
+    if (unit.empty() || unit == unit_) return;
+    unreadable(time.name->at, "this time is in {}, and an earlier one in {}: expected one unit",
+               unit, unit_);
   }
 
   // A read may have its response in the field for written values, which then is no argument.
   static void findValueRead(Call& call, const Request& request, Reply& reply) {
-    const bool isUnset =
-        request.value && request.value->kind == Form::Kind::String && request.value->text.empty();
+    const bool isUnset = request.value && isZero(request.value) &&
+                         (request.value->kind == Form::Kind::String || (request.isApart && !reply.value));
     if (!reply.value && !isUnset) reply.value = request.value;
     if (reply.value == request.value || isUnset) call.argument = linear::untold;
   }
@@ -363,7 +417,6 @@ class CallReader {
     for (const auto& [when, returns, i] : events) {
       (returns ? calls_.all[i].response : calls_.all[i].call) = events_++;
     }
-    std::ranges::sort(calls_.all, {}, &Call::call);
   }
 
   Bytes& bytes_;
@@ -377,9 +430,9 @@ class CallReader {
   std::vector<Times> times_ = {};  // of whole operations
   bool hasReturn_ = false;         // one of them has a field for it
   bool pairsById_ = false;
-  Dialect dialect_ = {};
+  Dialect dialect_{calls_.doubts};
   const Form firstClient_ = {.kind = Form::Kind::Number, .text = "0"};
-  std::uint64_t time_ = 0;
+  std::string_view unit_ = {};  // of the times, if their fields tell it
 };
 
 }  // namespace

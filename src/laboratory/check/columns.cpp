@@ -126,17 +126,24 @@ Form Columns::readOperation(Bytes& bytes) {
   if (tells && hasMore(bytes) && containsOperation(firstLine(bytes.ahead(lineBeginning)))) {
     unreadable(bytes.at(), "another operation follows in this line: expected one in each line");
   }
+  // Only a response has an error after its value, and no error begins like the rest of a number.
+  const bool continuesValue = bytes.peek() == ',' || std::isdigit(bytes.peek()) != 0;
+  if (tells && hasMore(bytes) && bytes.peek() != ';' && (!inError_ || continuesValue)) {
+    refuseOddBlank(bytes);
+    unreadable(bytes.at(), "{} follows the value: expected one value; put a text in quotes",
+               byteText(bytes.peek()));
+  }
   return operation;
 }
 
 // Throws Unreadable if the line must not be skipped.
 void Columns::lookAtOtherLine(Bytes& bytes, std::string_view message) {
   const bool isDamaged = likenessOf(message) == Likeness::Damaged;
-  if (warning_.empty() && containsOperation(message)) {
-    warning_ = std::format(
-        "Line {} is skipped although it contains the columns of an operation: expected them at "
-        "its beginning, or after jepsen.util or jepsen.print.",
-        bytes.at().line);
+  const bool isObject = message.starts_with("{\"") && message.contains("\"invoke\"");
+  if (!isDamaged && (containsOperation(message) || isObject)) {
+    unreadable(bytes.at(),
+               "this line contains an operation: expected its columns at the beginning, or after "
+               "jepsen.util or jepsen.print; remove the line if no client made it");
   }
   if (!isDamaged && (isLog_ || inError_ || !hasMore(bytes))) return;
   refuseOddBlank(bytes);

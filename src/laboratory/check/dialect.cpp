@@ -63,6 +63,26 @@ const Form* readInnermost(std::vector<Fields>& maps, Role role) {
   return nullptr;
 }
 
+bool areEqual(const Form& one, const Form& other) {
+  linear::Values values;
+  return valueOf(one, values) == valueOf(other, values);
+}
+
+// A number could also be the value that the compare-and-set found.
+bool isSwapResult(const Form& value) { return value.kind != Kind::Number && truthOf(value); }
+
+bool isClearOutcome(const Field& field) {
+  if (field.role == Role::Status) return endingOfWord(*field.value).has_value();
+  if (field.role == Role::Swapped) return truthOf(*field.value).has_value();
+  return field.role > Role::Status && field.value->kind == Kind::Boolean;
+}
+
+// "from" and "to" may also be the two ends of a connection.
+bool mayBeAddress(const Field& field) {
+  const std::string name = plainName(field.name->text);
+  return name == "from" || name == "to";
+}
+
 }  // namespace
 
 Request Dialect::requestOf(Fields& record) {
@@ -91,6 +111,12 @@ Request Dialect::requestOf(Fields& record) {
   out.key = read(Role::Key);
   out.value = read(Role::Value);
   out.expected = read(Role::Expected);
+  for (Fields* const fields : {&input, &record}) {
+    doubtRivals(*fields, Role::Key);
+    doubtRivals(*fields, Role::Value);
+    const Field* const expected = fields->find(Role::Expected);
+    if (expected && !isZero(expected->value) && !mayBeAddress(*expected)) out.hasCondition = true;
+  }
   out.version = input.read(Role::Version);
   if (!out.value && !out.isApart) out.value = given;
   if (out.function && out.function->kind == Kind::Number) {
@@ -103,6 +129,21 @@ Request Dialect::requestOf(Fields& record) {
       unread_.insert(field.name->text);
   }
   return out;
+}
+
+// Only one field of a role counts, so the others must agree with it.
+void Dialect::doubtRivals(Fields& fields, Role role) {
+  const Field* const first = fields.find(role);
+  for (const Field& field : fields.all) {
+    if (field.role != role || &field == first || isZero(field.value) || mayBeAddress(field) ||
+        areEqual(*field.value, *first->value)) {
+      continue;
+    }
+    doubts_.add(Doubt::Kind::Open, field.name->at,
+                std::format("{} and {} differ, and each may be {}: expected only one of them",
+                            text::quoted(first->name->text), text::quoted(field.name->text),
+                            nameOf(role)));
+  }
 }
 
 // Other harnesses number their functions in other ways, so the input must have just the shape of
@@ -159,6 +200,8 @@ void Dialect::findOutcomeInOutput(Fields& fields, const Asked& asked) {
       if (isResult && endingOfWord(value) && (hasOther || outputIsOutcome_)) {
         field.role = Role::Status;
       }
+    } else if (asked.function == Function::CompareAndSet && isSwapResult(value)) {
+      field.role = Role::Swapped;
     } else if (value.kind == Kind::Boolean) {
       // For the others, false may say that there was nothing to change.
       const bool mayBeIdle = asked.function == Function::Delete ||
@@ -168,8 +211,6 @@ void Dialect::findOutcomeInOutput(Fields& fields, const Asked& asked) {
       if (endingOfWord(value) || (isResult && asked.function != Function::Append)) {
         field.role = Role::Status;
         outputIsOutcome_ = outputIsOutcome_ || isResult;
-      } else if (asked.function != Function::Append) {
-        doubt(field, "is no outcome that the checker knows: the operation counts as done");
       }
     }
   }
@@ -177,35 +218,71 @@ void Dialect::findOutcomeInOutput(Fields& fields, const Asked& asked) {
 
 const Form* Dialect::valueIn(std::vector<Fields>& maps, const Asked& asked) {
   Fields& inner = maps.back();
-  if (maps.size() > 1 && inner.has(Role::Value)) return inner.read(Role::Value);
+  const bool asks = isQuestion(asked.function);
+  if (maps.size() > 1 && inner.has(Role::Value)) {
+    if (asks) doubtRivals(inner, Role::Value);
+    const Form* const value = inner.read(Role::Value);
+    // One struct is the output of all functions, and most leave its number unset.
+    const bool isUnset = !asks && asked.function != Function::Append && value->text == "0";
+    return isUnset ? nullptr : value;
+  }
+  if (asks) doubtRivals(inner, Role::Output);
   if (const Form* output = inner.read(Role::Output)) return output;
-  // The response of a read may also be in the field for written values.
-  return isQuestion(asked.function) ? maps[0].read(Role::Value) : nullptr;
+  // A response may also be in the field for written values.
+  const Field* const value = maps[0].find(Role::Value);
+  const bool tellsSwap = asked.function == Function::CompareAndSet && value && !value->isRead;
+  return asks || tellsSwap ? maps[0].read(Role::Value) : nullptr;
 }
 
-Ending Dialect::endingIn(const std::vector<Field*>& fields, Function function, bool returned) {
-  const auto [ending, guess] = endingOf(fields, function);
-  // Without a return, "ok": false only says that no answer came.
-  if (!returned) return ending == Ending::Failed && !guess ? ending : Ending::Unknown;
-  const bool isDenied = guess && ending == Ending::Failed;
-  if (isDenied) {
-    doubt(*guess,
-          "counts as a failure without effect; if the operation may have taken effect or found no "
-          "key, write \"status\": \"unknown\" or \"not found\"");
-    if (!firstDenied_) firstDenied_ = guess->name->at;
-  } else if (guess) {
-    doubt(*guess,
-          "does not say whether the operation took effect, so it may have; if it cannot have, "
-          "write \"status\": \"fail\"");
+void Dialect::setEnding(Reply& reply, const Ended& ended, Function function) {
+  reply.ending = ended.ending;
+  reply.success = ended.success;
+  const Field* const guess = ended.guess;
+  const bool compares = function == Function::CompareAndSet;
+  const bool isDenied = guess && ended.ending == Ending::Failed && guess->role > Role::Error;
+  if (isDenied && !compares && !firstDenied_) firstDenied_ = guess->name->at;
+  someNotDenied_ = someNotDenied_ || (!isDenied && !compares);
+  if (!guess) return;
+  const bool hasValue = isQuestion(function) && !isZero(reply.value);
+  const Ending other = hasValue ? Ending::Done : ended.other;
+  if (ended.ending == Ending::Failed) {
+    return doubt(reply, *guess, other,
+                 compares ? "does not say whether this cas failed or found another value: expected "
+                            "\"status\": fail, unknown or mismatch in its place"
+                          : "does not say whether the operation failed, may have taken effect or "
+                            "found no key: expected \"status\": fail, unknown or not found in its "
+                            "place");
   }
-  someNotDenied_ = someNotDenied_ || (!isDenied && function != Function::CompareAndSet);
-  if (ending == Ending::Done) {
-    const bool hasFlag = std::ranges::any_of(fields, [](const Field* field) {
-      return field->role >= Role::Succeeded && field->role <= Role::Swapped;
-    });
-    (hasFlag ? flagged_ : unflagged_).try_emplace(function, fields[0]->name->at.line);
+  doubt(reply, *guess, other,
+        "does not say whether the operation took effect: expected \"status\": fail if it cannot "
+        "have, or else unknown");
+  if (isBlank(guess->value)) {
+    doubt(reply, *guess, Ending::Done, "is empty: expected \"status\": ok, fail or unknown");
   }
-  return ending;
+}
+
+// Without a return, "ok": false and empty values only say that no answer came.
+void Dialect::setUnreturned(Reply& reply, const Ended& ended, Function function, Position at) {
+  const bool hasFailed = ended.ending == Ending::Failed && (!ended.guess || ended.guess->role == Role::Error);
+  reply.ending = hasFailed ? Ending::Failed : Ending::Unknown;
+  const bool hasValue = ended.ending == Ending::Done && isQuestion(function) && !isZero(reply.value);
+  if (!ended.success.isStated && !hasValue) return;
+  const std::uint32_t doubt =
+      doubts_.add(Doubt::Kind::Accuses, at,
+                  "this operation has a result, but no time of return: expected \"return\", or "
+                  "\"status\": \"unknown\"");
+  reply.others.push_back({doubt, ended.ending});
+}
+
+void Dialect::lookAtFound(Reply& reply, const Form* found, Function function) {
+  if (!isQuestion(function) || !found || truthOf(*found) != false) return;
+  if (reply.ending != Ending::Done) return;
+  reply.ending = Ending::Absent;
+  if (isZero(reply.value)) return;
+  const std::uint32_t doubt =
+      doubts_.add(Doubt::Kind::Accuses, found->at,
+                  "this read finds no key, but has a value: expected one of the two");
+  reply.others.push_back({doubt, Ending::Done});
 }
 
 Reply Dialect::replyOf(Fields& record, const Asked& asked, bool returned) {
@@ -232,48 +309,100 @@ Reply Dialect::replyOf(Fields& record, const Asked& asked, bool returned) {
                "of each function");
   }
   const Form* const found = readInnermost(maps, Role::Found);
-  out.ending = endingIn(fields, asked.function, returned);
-  if (out.ending == Ending::Done && isQuestion(asked.function) && found &&
-      truthOf(*found) == false) {
-    out.ending = Ending::Absent;
+  const Ended ended = endingOf(fields, asked.function);
+  if (returned) {
+    setEnding(out, ended, asked.function);
+  } else {
+    setUnreturned(out, ended, asked.function, record.all[0].name->at);
   }
+  lookAtFound(out, found, asked.function);
   for (const Fields& map : maps) noteNames(map);
   for (const Field* field : fields) {
-    if (!field->isRead) noteUnread(*field);
+    if (!field->isRead) noteUnread(*field, out, asked.function);
   }
   return out;
+}
+
+// A recorder may copy the value from the call, and add the result as an output.
+const Form* Dialect::valueOfOk(Fields& record, Function function) {
+  const Form* const value = record.read(Role::Value);
+  const Field* const field = record.find(Role::Output);
+  if (!field || (value && field->value->kind == Kind::Nil)) return value;
+  const Form& output = *field->value;
+  if (!isQuestion(function)) {
+    const bool denies = (output.kind == Kind::Boolean && output.text == "false") ||
+                        endingOfWord(output).value_or(Ending::Done) != Ending::Done;
+    return denies ? record.read(Role::Output) : value;
+  }
+  if (!value) return record.read(Role::Output);
+  if (isMap(&output) || endingOfWord(output) == Ending::Done || areEqual(*value, output)) {
+    return value;
+  }
+  if (value->kind == Kind::Nil) return record.read(Role::Output);
+  if (!isZero(&output)) {
+    doubts_.add(Doubt::Kind::Open, field->name->at,
+                std::format("{} differs from the value, and each may be what was read: expected "
+                            "only one of them",
+                            text::quoted(field->name->text)));
+  }
+  return value;
 }
 
 // The record's type is its outcome. Jepsen's tests add any fields to their operations, so only
 // those count that clearly say something else.
 Reply Dialect::replyOfOk(Fields& record, Function function) {
-  Reply out{.value = record.read(Role::Value)};
-  if (!out.value && isQuestion(function)) out.value = record.read(Role::Output);
+  Reply out{.value = valueOfOk(record, function), .success = {.isStated = true}};
+  Field* const output = record.find(Role::Output);
+  const bool compares = function == Function::CompareAndSet;
+  Fields inner = compares && output && isMap(output->value) ? Fields(*output->value) : Fields();
   std::vector<Field*> fields;
-  for (Field& field : record.all) {
-    if (field.role < Role::Status) continue;
-    const bool isClear = field.role == Role::Status ? endingOfWord(*field.value).has_value()
-                                                    : field.value->kind == Kind::Boolean;
-    if (isClear) {
-      fields.push_back(&field);
-    } else if (Field* const alone = &field;
-               field.role == Role::Error &&
-               endingOf({&alone, 1}, function).ending > Ending::Absent) {
-      doubt(field, "is in an event of the type ok: only the type counts");
+  for (Fields* const map : {&record, &inner}) {
+    for (Field& field : map->all) {
+      if (isClearOutcome(field)) {
+        fields.push_back(&field);
+      } else if (Field* const alone = &field;
+                 field.role == Role::Error &&
+                 endingOf({&alone, 1}, function).ending > Ending::Absent) {
+        doubt(out, field, findingIn(*field.value),
+              "is in an event of the type ok: expected the type fail or info, or no error");
+      }
     }
   }
   if (!fields.empty()) {
     Field type = *record.find(Role::Type);
     type.role = Role::Status;
     fields.push_back(&type);
-    out.ending = endingOf(fields, function).ending;
+    const Ended ended = endingOf(fields, function);
+    out.ending = ended.ending;
+    out.success = ended.success;
   }
-  const Form* const found = isQuestion(function) ? record.read(Role::Found) : nullptr;
-  if (found && truthOf(*found) == false) out.ending = Ending::Absent;
+  lookAtFound(out, isQuestion(function) ? record.read(Role::Found) : nullptr, function);
   return out;
 }
 
-void Dialect::noteUnread(const Field& field) {
+// To Jepsen, a failed operation tells nothing. Its other fields may still say what it found.
+Reply Dialect::replyOfFail(Fields& record, Function function) {
+  Reply out{Ending::Failed, record.read(Role::Value)};
+  const Field* const error = record.find(Role::Error);
+  const Field* const swapped = record.find(Role::Swapped);
+  const bool compares = function == Function::CompareAndSet;
+  constexpr std::string_view sentence =
+      "may say what this failed operation found: expected the type ok with the value null for a "
+      "missing key, \"error\": \"mismatch\" for another value, or else another error";
+  if (error && !isZero(error->value)) {
+    const Ending found = findingIn(*error->value);
+    if (compares && endingOfWord(*error->value) == Ending::Mismatch) {
+      out.ending = Ending::Mismatch;
+    } else if (found != Ending::Failed) {
+      doubt(out, *error, found, sentence);
+    }
+  } else if (compares && swapped && truthOf(*swapped->value) == false) {
+    doubt(out, *swapped, Ending::Mismatch, sentence);
+  }
+  return out;
+}
+
+void Dialect::noteUnread(const Field& field, Reply& reply, Function function) {
   // The value of a write was read with the request, and a reply may repeat it.
   if (field.role == Role::Value || field.role == Role::Key) return;
   if (mayTellOutcome(field)) {
@@ -282,16 +411,20 @@ void Dialect::noteUnread(const Field& field) {
                "the outcome as \"status\": ok, fail or unknown; rename or remove this field",
                text::quoted(field.name->text));
   }
-  if (field.value->kind == Kind::Boolean) {
-    doubt(field, "is not read; if it tells the outcome, write \"status\": ok, fail or unknown");
+  if (field.value->kind == Kind::Boolean && reply.ending == Ending::Done && !reply.success.isStated) {
+    doubt(reply, field, function == Function::CompareAndSet ? Ending::Mismatch : Ending::Failed,
+          std::format("is {}, which may mean a failure: expected \"status\": ok, fail or unknown "
+                      "beside it",
+                      field.value->text));
   }
   if (unread_.size() < mostNames) unread_.insert(field.name->text);
 }
 
-void Dialect::doubt(const Field& field, std::string_view consequence) {
-  const std::string sentence = std::format("{} {}", text::quoted(field.name->text), consequence);
-  if (doubts_.size() >= mostNames && !doubts_.contains(sentence)) return;
-  ++doubts_.try_emplace(sentence, Doubt{field.name->at.line, 0}).first->second.count;
+void Dialect::doubt(Reply& reply, const Field& field, Ending other, std::string_view sentence) {
+  const std::uint32_t place =
+      doubts_.add(Doubt::Kind::Accuses, field.name->at,
+                  std::format("{} {}", text::quoted(field.name->text), sentence));
+  reply.others.push_back({place, other});
 }
 
 void Dialect::noteNames(const Fields& fields) {
@@ -336,18 +469,6 @@ void Dialect::finish(std::vector<std::string>& notes, std::vector<std::string>& 
   if (numbersFunctions_) {
     warnings.emplace_back(
         "The functions are numbers, read as in MIT 6.5840: 0 get, 1 put, 2 append.");
-  }
-  for (const auto& [sentence, where] : doubts_) {
-    const std::string more =
-        where.count > 1 ? " and " + text::counted(where.count - 1, "other") : "";
-    warnings.push_back(std::format("Line {}{}: {}.", where.line, more, sentence));
-  }
-  // Go leaves out a field with omitempty if it is false.
-  for (const auto& [function, line] : unflagged_) {
-    if (!flagged_.contains(function)) continue;
-    warnings.push_back(std::format(
-        "Line {} says that its {} succeeded, and line {} does not: it counts as done as well.",
-        flagged_.at(function), linear::nameOf(function), line));
   }
 }
 

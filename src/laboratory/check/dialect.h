@@ -10,6 +10,7 @@
 
 #include "check/fields.h"
 #include "check/outcome.h"
+#include "check/reading.h"
 
 namespace raft::check {
 
@@ -20,12 +21,15 @@ struct Request {
   const Form* value = nullptr;
   const Form* expected = nullptr;
   const Form* version = nullptr;  // that a write requires
+  bool hasCondition = false;      // `expected` is set, and certainly means that
   bool isApart = false;           // the arguments are in a map of their own
 };
 struct Reply {
   Ending ending = Ending::Done;
   const Form* value = nullptr;
   const Form* version = nullptr;
+  Success success = {};
+  std::vector<OtherEnding> others = {};
 };
 
 // What the reading of a reply needs to know about its request.
@@ -38,37 +42,40 @@ struct Asked {
 // Reads the records of one file, and remembers how it read them. Its functions throw Unreadable.
 class Dialect {
  public:
+  explicit Dialect(Doubts& doubts) : doubts_(doubts) {}
+
   Request requestOf(Fields& record);
   // The reply of a whole operation, or of an event that is a return. `returned`: it has a time of
   // return, if it needs one.
   Reply replyOf(Fields& record, const Asked& asked, bool returned);
   // The reply of an event of the type ok.
   Reply replyOfOk(Fields& record, linear::Function function);
+  // The reply of an event of the type fail.
+  Reply replyOfFail(Fields& record, linear::Function function);
   // Remembers the names of the fields that were read.
   void noteNames(const Fields& fields);
 
-  // Call it after the last record. Adds sentences about the reading, and about what may make the
-  // verdict wrong.
+  // Call it after the last record. Adds sentences about the reading, as in History.
   void finish(std::vector<std::string>& notes, std::vector<std::string>& warnings) const;
   bool hasUnreadFields() const { return !unread_.empty(); }
 
  private:
-  struct Doubt {
-    std::uint32_t line;
-    std::uint64_t count;
-  };
-
   const Form* functionOfNumber(Fields& input, const Form& number);
   void openOutputs(std::vector<Fields>& maps, const Asked& asked);
   void findOutcomeInOutput(Fields& fields, const Asked& asked);
   const Form* valueIn(std::vector<Fields>& maps, const Asked& asked);
-  Ending endingIn(const std::vector<Field*>& fields, linear::Function function, bool returned);
-  void noteUnread(const Field& field);
-  void doubt(const Field& field, std::string_view consequence);
+  const Form* valueOfOk(Fields& record, linear::Function function);
+  void setEnding(Reply& reply, const Ended& ended, linear::Function function);
+  void setUnreturned(Reply& reply, const Ended& ended, linear::Function function, Position at);
+  void lookAtFound(Reply& reply, const Form* found, linear::Function function);
+  void noteUnread(const Field& field, Reply& reply, linear::Function function);
+  void doubtRivals(Fields& fields, Role role);
+  // Notes that the field may give the reply another ending.
+  void doubt(Reply& reply, const Field& field, Ending other, std::string_view sentence);
 
+  Doubts& doubts_;
   std::map<std::string, Role> names_ = {};  // that were read and are not the manual's first choice
   std::set<std::string> unread_ = {};
-  std::map<std::string, Doubt> doubts_ = {};  // by their sentence
   bool numbersFunctions_ = false;
   bool writesMaps_ = false;
   bool outputIsOutcome_ = false;
@@ -76,9 +83,6 @@ class Dialect {
   std::optional<Position> mapOpened_ = {};    // the first map that may have been a value
   std::optional<Position> firstDenied_ = {};  // the first read or write with "ok": false
   bool someNotDenied_ = false;
-  // The first lines with and without "ok": true, for each function.
-  std::map<linear::Function, std::uint32_t> flagged_ = {};
-  std::map<linear::Function, std::uint32_t> unflagged_ = {};
 };
 
 }  // namespace raft::check

@@ -14,7 +14,6 @@ constexpr std::pair<Role, std::string_view> usualNames[] = {
     {Role::Type, "type"},
     {Role::OpId, "opid"},
     {Role::Id, "id"},
-    {Role::Time, "time timestamp ts"},
     {Role::Function, "f op operation optype opkind function func method kind action"},
     {Role::Key, "key k"},
     {Role::Value, "value val newvalue new inputvalue inputval arg to"},
@@ -27,7 +26,7 @@ constexpr std::pair<Role, std::string_view> usualNames[] = {
     {Role::Error, "error err errormessage errormsg errmsg exception"},
     {Role::Succeeded, "ok success succeeded successful acked acknowledged"},
     {Role::Applied, "applied committed"},
-    {Role::Swapped, "swapped casok casapplied cassuccess"},
+    {Role::Swapped, "swapped matched casok casapplied cassuccess"},
     {Role::Failed, "failed fail"},
     {Role::Rejected, "rejected aborted"},
     {Role::Unknown, "unknown indeterminate ambiguous uncertain maybe pending timedout timeout"},
@@ -37,6 +36,7 @@ constexpr std::pair<Role, std::string_view> usualNames[] = {
 constexpr std::pair<Role, std::string_view> timeNames[] = {
     {Role::Call, "call invoke invoked invocation start started begin"},
     {Role::Return, "return ret returned response complete completed end ended finish finished"},
+    {Role::Time, "time timestamp ts"},
 };
 constexpr std::string_view timeEndings[] = {"", "ns", "us", "ms", "time", "timens", "ts", "at"};
 
@@ -58,6 +58,7 @@ Meaning meaningOfName(const std::string& name) {
     for (const std::string_view ending : timeEndings) {
       for (const auto& [role, names] : timeNames) add(role, names, ending);
     }
+    add(Role::Time, "t at when", "");
     return out;
   }();
   const auto found = meanings.find(name);
@@ -136,6 +137,13 @@ bool isWord(const Form& form) {
   return form.kind == Kind::Keyword || form.kind == Kind::String || form.kind == Kind::Symbol;
 }
 
+bool isZero(const Form* form) {
+  if (!form) return true;
+  if (form->kind == Form::Kind::Number) return canonicalNumber(form->text) == "0";
+  if (form->kind == Form::Kind::Boolean) return form->text == "false";
+  return form->text.empty() && form->items.empty();
+}
+
 bool isNemesis(const Form& process) {
   return process.kind == Form::Kind::Keyword || process.text == "nemesis" ||
          process.text.starts_with(":");
@@ -161,16 +169,6 @@ std::optional<EventType> eventTypeOf(const Form& form) {
   if (word == "info") return EventType::Info;
   if (word == "return" || word == "response") return EventType::Return;
   return std::nullopt;
-}
-
-bool isMark(const Form& record, Fields& fields) {
-  if (const Field* type = fields.find(Role::Type)) {
-    return eventTypeOf(*type->value) == EventType::Info && !fields.has(Role::Process);
-  }
-  const bool isTimed = fields.has(Role::Call) || fields.has(Role::Return);
-  const bool asks = fields.has(Role::Function) || fields.has(Role::Input);
-  return !record.findAny({"process", "f", "call", "Call"}) &&
-         !(asks && (isTimed || fields.has(Role::Process) || fields.has(Role::Key)));
 }
 
 }  // namespace raft::check

@@ -68,6 +68,8 @@ class Fields {
 std::string plainName(std::string_view name);
 // Whether it is a string, a keyword or a symbol.
 bool isWord(const Form& form);
+// Whether it is missing, or what Go writes for a variable that was never set.
+bool isZero(const Form* form);
 // Whether the name of a process is not that of a client. Jepsen's nemesis injects faults.
 bool isNemesis(const Form& process);
 // The meaning of true, false, 1 and 0, also in quotes.
@@ -77,8 +79,5 @@ std::optional<bool> truthOf(const Form& form);
 // other fields tell the outcome.
 enum class EventType : std::uint8_t { Call, Ok, Fail, Info, Return };
 std::optional<EventType> eventTypeOf(const Form& form);
-
-// Whether a record is no operation, but marks a phase of the test.
-bool isMark(const Form& record, Fields& fields);
 
 }  // namespace raft::check

@@ -56,6 +56,12 @@ const std::vector<Word> functionWords = [] {
 
 }  // namespace
 
+bool isFunctionName(const Form& form) {
+  return isWord(form) && std::ranges::any_of(modelEntries, [&](const ModelEntry& model) {
+           return findWord(&model, form.text) != nullptr;
+         });
+}
+
 const Word* findWord(const ModelEntry* model, std::string_view spelled) {
   std::string text = plainName(spelled);
   if (text == "set") text = "put";
@@ -94,7 +100,7 @@ std::string whyNoFunction(const ModelEntry* model, const std::string& word) {
 HistoryRead readHistory(Bytes& bytes, const HistoryOptions& options) {
   MistakeList mistakes(bytes);
   Calls calls = readCalls(bytes, options, mistakes);
-  HistoryRead out{.note = calls.note, .interrupted = bytes.interrupted()};
+  HistoryRead out{.interrupted = bytes.interrupted()};
   out.tooLarge = mistakes.count() == 0 && calls.tooLarge;
   if (mistakes.count() == 0 && !out.interrupted && !out.tooLarge) {
     out.history = meaningOf(std::move(calls), options, mistakes);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "check/bytes.h"
+#include "check/doubt.h"
 #include "check/form.h"
 #include "linear/objects.h"
 
@@ -31,7 +32,7 @@ struct HistoryOptions {
   const ModelEntry* model = nullptr;  // null: from the functions that clients call
   bool independent = false;           // treat each value as [key value]
   std::optional<Form> initial = {};   // the value before the first operation
-  bool failedCasCompared = false;     // a failed cas found another value; otherwise ignore it
+  bool failedCasCompared = false;     // each failed cas found another value
   std::uint64_t bytes = 0;            // the memory limit; 0: none
 };
 
@@ -53,7 +54,8 @@ struct History {
   bool keyed = false;                       // some operation names a key
   bool initialGiven = false;                // by HistoryOptions::initial
   std::vector<std::string> notes = {};      // sentences about its interpretation
-  std::vector<std::string> warnings = {};   // those about what may make the verdict wrong
+  std::vector<std::string> warnings = {};   // those that --quiet prints too
+  Doubts doubts = {};
 
   // The place of an operation in the file, also for one of a part of this history.
   const Told& toldOf(const linear::Operation& operation) const {
@@ -62,13 +64,12 @@ struct History {
   // "read→1"; each value shortened to about `most` characters.
   std::string labelOf(const linear::Operation& operation, std::uint32_t most) const;
   // Its approximate memory.
-  std::uint64_t bytes() const { return values.bytes() + linear::bytesOf(operations, told); }
+  std::uint64_t bytes() const { return values.bytes() + doubts.bytes() + linear::bytesOf(operations, told); }
 };
 
 struct HistoryRead {
   std::optional<History> history = {};       // absent after a mistake
   std::vector<MistakeInLine> mistakes = {};  // the first ten
-  std::string note = {};                     // a warning
   bool interrupted = false;
   bool tooLarge = false;  // for HistoryOptions::bytes
 };

@@ -154,12 +154,14 @@ TEST(ReadHistory, IndependentKeysStandInTheValues) {
             "1:47: 1 found here: with --independent, expected [key value]");
 }
 
-TEST(ReadHistory, TimesThatGoBackAreNoted) {
-  const HistoryRead read = readText(
-      "{:process 0, :type :invoke, :f :read, :time 7}\n{:process 1, :type :invoke, :f :read, :time "
-      "5}");
-  EXPECT_TRUE(read.history);
-  EXPECT_EQ(read.note, "2:45: time 5 comes after 7; only the order of the lines counts");
+TEST(ReadHistory, OnlyATimeThatSwapsACallAndAResponseIsADoubt) {
+  const std::string first = "{:process 0, :type :invoke, :f :read, :time 7}\n";
+  const std::string second = "{:process 1, :type :invoke, :f :read, :time 5}\n";
+  EXPECT_TRUE(good(first + second).doubts.all.empty());
+  const History history = good(first + "{:process 0, :type :ok, :value nil, :time 8}\n" + second);
+  ASSERT_EQ(history.doubts.all.size(), 1u);
+  EXPECT_EQ(history.doubts.all[0].at.line, 3u);
+  EXPECT_EQ(history.doubts.all[0].placeOfEvent, (std::vector<std::uint32_t>{1, 2, 0}));
 }
 
 TEST(HistoryMistakes, OfWhatIsNoHistory) {
@@ -230,7 +232,7 @@ TEST(HistoryValues, AreReadFromEdnAndJson) {
 
 TEST(HistoryMistakes, OfHistoriesWithoutAClient) {
   EXPECT_EQ(mistakeIn("{:process :nemesis, :type :info, :f :start}\n"
-                      "{:process :one, :type :invoke, :f :read}\n")
+                      "{:process :one, :type :invoke, :f :kill}\n")
                 .substr(0, 72),
             "3:1: the history ends here, and no process in it is a client: expected a");
 }

@@ -8,6 +8,7 @@
 #include <new>
 #include <system_error>
 #include <thread>
+#include <utility>
 
 #include "check/cores.h"
 #include "text/text.h"
@@ -21,8 +22,9 @@ using linear::Verdict;
 using std::chrono::steady_clock;
 
 // Checks all parts on all cores. Each thread has its share of `memory`.
-void search(const JudgeOptions& options, std::uint64_t memory, Judgement& out) {
-  const auto begin = steady_clock::now();
+void search(const JudgeOptions& options, std::uint64_t memory, steady_clock::time_point begin,
+            const linear::ObjectTraits& traits, Judgement& out) {
+  out.found.resize(out.parts.size());
   const std::uint64_t parts = out.parts.size();
   const std::uint64_t workers = std::clamp<std::uint64_t>(parts, 1, cores());
   std::atomic<std::uint64_t> next = 0;
@@ -46,7 +48,7 @@ void search(const JudgeOptions& options, std::uint64_t memory, Judgement& out) {
   const auto work = [&] {
     for (std::uint64_t i = next++; i < parts && !decided; i = next++) {
       try {
-        const auto model = linear::modelOf(out.history.traits, out.parts[i], out.history.values);
+        const auto model = linear::modelOf(traits, out.parts[i], out.history.values);
         out.found[i] = linear::linearize(linear::intervalsOf(out.parts[i]), *model,
                                          {.bytes = memory / workers, .stop = stop});
       } catch (const std::bad_alloc&) {
@@ -66,6 +68,97 @@ void search(const JudgeOptions& options, std::uint64_t memory, Judgement& out) {
   work();
   threads.clear();
   out.outOfMemory = outOfMemory;
+  for (std::uint32_t i = 0; i < parts; ++i) {
+    if (out.found[i].verdict == Verdict::NotLinearizable) out.violated.push_back(i);
+  }
+}
+
+// Finds out whether a verdict holds in all readings of the history.
+class Rereader {
+ public:
+  Rereader(JudgeOptions options, std::uint64_t memory, steady_clock::time_point begin,
+           Judgement& out)
+      : options_(std::move(options)), memory_(memory), begin_(begin), out_(out) {
+    options_.firstAlone = true;
+  }
+
+  void settle() {
+    // Each doubt doubles the number of searches.
+    constexpr std::size_t mostReadable = 6;
+    const bool passes = out_.violated.empty();
+    std::vector<const Doubt*> doubts;
+    for (const Doubt& doubt : history_.doubts.all) {
+      const bool counts = doubt.hasReading() && (passes || doubt.kind == Doubt::Kind::Either);
+      if (counts) doubts.push_back(&doubt);
+      if ((passes && doubt.kind == Doubt::Kind::Open) || doubts.size() > mostReadable) {
+        out_.refusal = doubt.refusal();
+        return;
+      }
+    }
+    if (passes && out_.unknown() != 0) return;
+    for (std::uint32_t choice = 1; choice < 1u << doubts.size(); ++choice) {
+      std::vector<const Doubt*> chosen;
+      for (std::size_t i = 0; i < doubts.size(); ++i) {
+        if ((choice >> i & 1) != 0) chosen.push_back(doubts[i]);
+      }
+      // The search has agreed without the last doubt, so that one makes any difference.
+      if (!agrees(judged(chosen), *chosen.back())) return;
+    }
+  }
+
+ private:
+  Judgement judged(const std::vector<const Doubt*>& doubts) const {
+    const std::vector<Operation> operations = inOtherReading(history_.operations, doubts);
+    linear::ObjectTraits traits = linear::traitsOf(history_.traits.kind, operations, history_.values);
+    traits.initial = history_.traits.initial;
+    traits.nothingMayBeEmpty = history_.traits.nothingMayBeEmpty;
+    Judgement other(history_);
+    other.parts = linear::partsOf(operations);
+    search(options_, memory_, begin_, traits, other);
+    return other;
+  }
+
+  // If the other verdict differs, withdraws the first one.
+  bool agrees(const Judgement& other, const Doubt& doubt) {
+    const bool passes = out_.violated.empty();
+    if (passes ? other.violated.empty() && other.unknown() == 0 : !other.violated.empty()) {
+      return true;
+    }
+    if (passes && other.violated.empty() && giveUp(other)) return false;
+    const Judgement& failed = passes ? other : out_;
+    out_.refusal = failed.violated.empty()
+                       ? doubt.refusal()
+                       : doubt.refusal(failed.parts[failed.violated[0]][0].key);
+    return false;
+  }
+
+  // A key is unknown if its other reading is. Returns false if the first reading has no such key.
+  bool giveUp(const Judgement& other) {
+    std::map<linear::ValueId, std::size_t> placeOfKey;
+    for (std::size_t i = 0; i < out_.parts.size(); ++i) placeOfKey[out_.parts[i][0].key] = i;
+    for (std::size_t i = 0; i < other.parts.size(); ++i) {
+      const auto place = placeOfKey.find(other.parts[i][0].key);
+      if (other.found[i].verdict != Verdict::Unknown || place == placeOfKey.end()) continue;
+      out_.found[place->second] = other.found[i];
+      out_.found[place->second].order.clear();
+    }
+    out_.outOfMemory = other.outOfMemory;
+    return out_.unknown() != 0;
+  }
+
+  JudgeOptions options_;
+  const std::uint64_t memory_;
+  const steady_clock::time_point begin_;
+  Judgement& out_;
+  const History& history_ = out_.history;
+};
+
+// A doubt may explain a violation. Any other verdict holds in all readings.
+std::vector<std::string> warningsOf(const Judgement& judgement) {
+  std::vector<std::string> warnings = judgement.history.warnings;
+  if (judgement.violated.empty()) return warnings;
+  for (const Doubt& doubt : judgement.history.doubts.all) warnings.push_back(doubt.warning());
+  return warnings;
 }
 
 constexpr const char* verdictTexts[] = {"linearizable", "not linearizable", "unknown"};
@@ -128,7 +221,7 @@ class Teller {
     const std::string subject = this->subject();
     const bool fits = text::columns(path_ + subject) + 24 <= options_.page.width;
     out += options_.verdictAlone || fits ? " (" + subject + ")\n" : "\n  " + subject + "\n";
-    for (const std::string& warning : history_.warnings) out += paragraph(warning);
+    for (const std::string& warning : warningsOf(judgement_)) out += paragraph(warning);
     if (options_.verdictAlone) return out;
     if (unknown != 0) out += paragraph(howFar(unknown));
     for (const std::string& note : history_.notes) out += paragraph(note);
@@ -281,15 +374,12 @@ std::uint32_t Judgement::unknown() const {
 Judgement judge(const History& history, const JudgeOptions& options) {
   Judgement out(history);
   out.parts = linear::partsOf(history.operations);
-  out.found.resize(out.parts.size());
   const std::uint64_t memory = options.memory - std::min(options.memory, history.bytes());
   const auto begin = steady_clock::now();
-  search(options, memory, out);
+  search(options, memory, begin, history.traits, out);
+  if (!options.interrupted()) Rereader(options, memory, begin, out).settle();
   out.interrupted = options.interrupted();
-  for (std::uint32_t i = 0; i < out.parts.size(); ++i) {
-    if (out.found[i].verdict == Verdict::NotLinearizable) out.violated.push_back(i);
-  }
-  if (out.interrupted || options.firstAlone) return out;
+  if (out.interrupted || out.refusal || options.firstAlone) return out;
   // An explanation may take some time, even if the search had little.
   const auto end = steady_clock::now();
   const auto due = end + std::chrono::seconds(10) + (end - begin);
@@ -314,7 +404,8 @@ std::string jsonOf(const Judgement& judgement, const std::string& name) {
                           : judgement.unknown() != 0  ? Verdict::Unknown
                                                       : Verdict::Linearizable;
   std::vector<std::string> notes;
-  for (const auto* each : {&history.warnings, &history.notes}) {
+  const std::vector<std::string> warnings = warningsOf(judgement);
+  for (const auto* each : {&warnings, &history.notes}) {
     for (const std::string& note : *each) notes.push_back(text::inQuotes(note));
   }
   std::string out = std::format(

@@ -63,6 +63,7 @@ struct Judgement {
   std::vector<linear::Linearization> found = {};  // of each part
   std::vector<std::uint32_t> violated = {};       // parts that are not linearizable
   std::optional<linear::Culprit> culprit = {};    // of one of them
+  std::optional<Mistake> refusal = {};  // there is no verdict, because it depends on a doubt
   bool interrupted = false;
   bool outOfMemory = false;  // the system refused memory to a search
 
@@ -70,7 +71,8 @@ struct Judgement {
 };
 
 // Checks each key separately, on all cores. Keeps a reference to the history. A key whose search
-// gets no more memory from the system is unknown.
+// gets no more memory from the system is unknown. Also searches the other readings of the history's
+// doubts.
 Judgement judge(const History& history, const JudgeOptions& options);
 
 struct TellingOptions {

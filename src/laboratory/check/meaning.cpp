@@ -1,6 +1,7 @@
 // Finds the model of a history's calls, their keys, and the effect of each.
 #include <algorithm>
 #include <format>
+#include <map>
 #include <tuple>
 #include <utility>
 
@@ -69,6 +70,7 @@ class Interpreter {
     out_.processes = std::move(calls_.processes);
     out_.notes = std::move(calls_.notes);
     out_.warnings = std::move(calls_.warnings);
+    out_.doubts = std::move(calls_.doubts);
   }
 
   History run() {
@@ -76,9 +78,13 @@ class Interpreter {
     out_.keyed = std::ranges::any_of(calls_.all, [](const Call& call) { return call.key != nil; });
     out_.model = options_.model ? options_.model : findModel();
     if (calls_.conditional) expectConditions();
-    for (const Call& call : calls_.all) add(call);
+    doubtOrder(calls_, out_.doubts);
+    doubtOmittedFlags();
+    for (const OtherEnding& other : calls_.others) reread(other);
+    addOperations();
     findTraits();
-    noteReads();
+    if (mistakes_.count() == 0) doubtGaps(out_, calls_.all);
+    noteEmptyReads();
     return std::move(out_);
   }
 
@@ -94,7 +100,7 @@ class Interpreter {
   }
 
   void badAnswer(const Call& call, std::string_view expected) {
-    mistakes_.add({call.told.responseLine, 1}, "{} is answered with {}: expected {}",
+    mistakes_.add({call.endLine, 1}, "{} is answered with {}: expected {}",
                   call.told.function, values_.tell(call.result), expected);
   }
 
@@ -123,11 +129,14 @@ class Interpreter {
       const auto other =
           std::ranges::find_if(calls_.all, [&](const Call& call) { return !hasKey(call); });
       if (other != calls_.all.end()) {
-        return out_.warnings.push_back(std::format(
-            "Line {} calls {} with {}, as if that were [key value], but line {} does not: all "
-            "values are treated as those of one object; --independent separates them.",
-            asks->told.callLine, asks->told.function, values_.tell(asks->argument),
-            other->told.callLine));
+        // A register of lists explains such a cas, but no such read.
+        if (!isQuestion(asks->function)) return;
+        out_.doubts.add(Doubt::Kind::Open, other->at,
+                        std::format("line {} calls {} with {}, as if that were [key value], but "
+                                    "this call does not: expected that form in all calls or in none",
+                                    asks->told.callLine, asks->told.function,
+                                    values_.tell(asks->argument)));
+        return;
       }
     }
     if (!options_.independent) {
@@ -207,31 +216,91 @@ class Interpreter {
     out_.notes.emplace_back("A write takes effect only if its key has the version in its input.");
   }
 
-  void add(const Call& call) {
-    const bool compared = call.function == Function::CompareAndSet
-                              ? options_.failedCasCompared
-                              : call.expected != nil && !call.failed;
-    if (call.outcome == Outcome::Mismatch && !compared) return;
-    const bool needsValue = call.function == Function::Write || call.function == Function::Append;
-    if (needsValue && call.argument == untold && emptyWriteLine_ == 0) {
-      emptyWriteLine_ = call.told.callLine;
+  // Go leaves out a field with omitempty if it is false.
+  void doubtOmittedFlags() {
+    std::map<Function, int> flags;
+    for (const Call& call : calls_.all) flags[call.function] |= call.success.flags;
+    for (std::uint32_t i = 0; i < calls_.all.size(); ++i) {
+      const Call& call = calls_.all[i];
+      const bool compares = call.function == Function::CompareAndSet;
+      if (call.ending != Ending::Done || call.success.flags == flags[call.function]) continue;
+      if (call.success.isStated && !compares) continue;
+      const std::uint32_t doubt = out_.doubts.add(
+          Doubt::Kind::Either, {call.endLine, 1},
+          "this operation lacks the field with which others say that they succeeded: expected it "
+          "in each, also if it is false (in Go, without omitempty)");
+      calls_.others.push_back({doubt, compares ? Ending::Mismatch : Ending::Failed, i});
     }
-    Operation operation = call;
+  }
+
+  // Adds the operation of another ending to its doubt, unless it says the same.
+  void reread(const OtherEnding& other) {
+    const Call& call = calls_.all[other.call];
+    const Operation instead = operationOf(endedAs(call, other.ending));
+    const Outcome outcome = endedAs(call, call.ending).outcome;
+    const bool saysNothing = outcome == Outcome::NotDone ||
+                             (outcome == Outcome::Unknown && call.function == Function::Read);
+    if (saysNothing && instead.outcome == Outcome::NotDone) return;
+    out_.doubts.all[other.doubt].reread(instead, {call.endLine, 1});
+  }
+
+  Outcome outcomeOf(const Call& call, Ending ending) const {
+    if (ending == Ending::Done) return Outcome::Ok;
+    if (ending == Ending::Unknown) return Outcome::Unknown;
+    const bool compares = call.function == Function::CompareAndSet;
+    if (ending == Ending::Failed) {
+      const bool isCompared = compares && options_.failedCasCompared && call.response != linear::never;
+      return isCompared ? Outcome::Mismatch : Outcome::NotDone;
+    }
+    const bool looks = isQuestion(call.function) || call.function == Function::Delete || compares;
+    if (ending == Ending::Absent && looks) return Outcome::Ok;
+    return compares || call.expected != nil ? Outcome::Mismatch : Outcome::NotDone;
+  }
+
+  Call endedAs(Call call, Ending ending) const {
+    call.ending = ending;
+    call.outcome = outcomeOf(call, ending);
+    if (ending == Ending::Absent) {
+      call.result = isOf(ObjectKind::Counter) ? values_.atom("0") : nil;
+    } else if (ending != Ending::Done) {
+      call.result = call.version = untold;
+    }
+    if (ending == Ending::Unknown) call.response = linear::never;
+    return call;
+  }
+
+  // Leaves each call at the place of its operation.
+  void addOperations() {
+    for (Call& call : calls_.all) call = endedAs(call, call.ending);
+    std::erase_if(calls_.all, [](const Call& call) { return call.outcome == Outcome::NotDone; });
+    std::ranges::sort(calls_.all, {}, &Call::call);
+    for (const Call& call : calls_.all) {
+      out_.operations.push_back(operationOf(call));
+      out_.told.push_back(call.told);
+    }
+  }
+
+  Operation operationOf(const Call& call) {
+    Operation operation = static_cast<const Operation&>(call);
+    if (call.outcome == Outcome::NotDone) return operation;
     if (!calls_.conditional) operation.version = untold;
     operation.argument = nil;
     operation.result = untold;
+    if (call.ending == Ending::Absent && call.outcome == Outcome::Ok && !isQuestion(call.function)) {
+      // A change that finds no key is a read of nothing.
+      operation.function = Function::Read;
+      operation.result = nil;
+      return operation;
+    }
     interpret(call, operation);
     if (operation.version != untold && !values_.countOf(operation.version)) {
       badAnswer(call, "[version value], with a whole number as the version");
     }
-    if (isQuestion(call.function) && call.outcome == Outcome::Ok && call.result == untold &&
-        !isOf(ObjectKind::Queue)) {
-      if (silent_++ == 0) silentLine_ = call.told.responseLine;
-      // For a bag, the removed value is unknown, so the removal is uncertain.
-      if (isOf(ObjectKind::Bag)) operation.response = linear::never;
+    // For a bag, the removed value is unknown, so the removal is uncertain.
+    if (isOf(ObjectKind::Bag) && isQuestion(call.function) && call.result == untold) {
+      operation.response = linear::never;
     }
-    out_.operations.push_back(operation);
-    out_.told.push_back(call.told);
+    return operation;
   }
 
   // Sets the values and the version of the operation.
@@ -347,24 +416,7 @@ class Interpreter {
     }
   }
 
-  void noteReads() {
-    if (silent_ != 0) {
-      const bool bag = isOf(ObjectKind::Bag);
-      const char* const one =
-          bag ? "The dequeue that is answered in line {0} tells no value: it is judged as if it "
-                "had no response."
-              : "What is answered in line {0} has no value, so that fits anything.";
-      const char* const several =
-          bag ? "{1} dequeues tell no value, the first in line {0}: they are judged as if they had "
-                "no response."
-              : "{1} reads are answered without a value, the first in line {0}: they fit anything.";
-      out_.warnings.push_back(
-          std::vformat(silent_ == 1 ? one : several, std::make_format_args(silentLine_, silent_)));
-    }
-    if (emptyWriteLine_ != 0) {
-      out_.warnings.push_back(
-          std::format("Line {} writes no value, so it writes nil.", emptyWriteLine_));
-    }
+  void noteEmptyReads() {
     const bool empty = std::ranges::any_of(out_.operations, [&](const Operation& operation) {
       return operation.function == Function::Read && values_.isEmptyString(operation.result);
     });
@@ -378,9 +430,6 @@ class Interpreter {
   MistakeList& mistakes_;
   History out_ = {};
   linear::Values& values_ = out_.values;
-  std::uint32_t silent_ = 0;          // reads with a response but no value
-  std::uint32_t silentLine_ = 0;      // the first
-  std::uint32_t emptyWriteLine_ = 0;  // the first write without a value; 0: none
 };
 
 }  // namespace

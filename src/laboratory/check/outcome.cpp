@@ -28,6 +28,8 @@ constexpr std::pair<Ending, std::string_view> endingWords[] = {
 // Parts of an error's text which show that the client gave up waiting.
 constexpr std::string_view signsOfNoAnswer =
     "timeout timedout deadline cancel unknown indeterminate ambiguous maybe";
+constexpr std::string_view signsOfAbsence = "notfound nokey nosuchkey notexist missingkey";
+constexpr std::string_view signsOfMismatch = "match compar precondition differ casfail";
 // Parts of names.
 constexpr std::string_view signsOfOutcome =
     "status outcome result verdict err fail succe unknown indeterm timeout timedout abort reject "
@@ -51,15 +53,21 @@ bool isEmpty(const Form& form) {
   return form.kind == Kind::Nil || (form.kind == Kind::String && form.text.empty());
 }
 
+std::uint8_t flagOf(Role role) {
+  return role == Role::Succeeded ? 1 : role == Role::Applied ? 2 : 4;
+}
+
 // The fields of a record, by what they say.
 struct Evidence {
   const Field* done = nullptr;
   const Field* unknown = nullptr;
   const Field* failed = nullptr;
   const Field* denied = nullptr;  // "ok": false, which does not say why
+  const Field* unswapped = nullptr;
   const Field* error = nullptr;
   const Field* empty = nullptr;      // "status": null
   std::optional<Ending> found = {};  // Absent or Mismatch
+  std::uint8_t flags = 0;            // as in Success
 
   void add(const Field& field, Function function) {
     if (isEmpty(*field.value)) {
@@ -112,7 +120,8 @@ struct Evidence {
     const Role role = field.role;
     if (role == Role::Succeeded || (role == Role::Applied && function != Function::Read) ||
         (role == Role::Swapped && function == Function::CompareAndSet)) {
-      (*truth ? done : denied) = &field;
+      (*truth ? done : role == Role::Swapped ? unswapped : denied) = &field;
+      if (*truth) flags |= flagOf(role);
     }
     if (role == Role::Failed && *truth) denied = &field;
     if (role == Role::Rejected && *truth) failed = &field;
@@ -131,7 +140,27 @@ struct Evidence {
     expectAlone(*error);
     if (endingOfWord(*error->value) == Ending::Failed) return {Ending::Failed};
     if (containsOneOf(plainName(error->value->text), signsOfNoAnswer)) return {Ending::Unknown};
-    return denied ? Ended{Ending::Failed, denied} : Ended{Ending::Unknown, error};
+    const Ending other = findingIn(*error->value);
+    return denied ? Ended{Ending::Failed, denied, other} : Ended{Ending::Unknown, error, other};
+  }
+
+  Ended endingOfFailure() const {
+    expectAlone(*failed);
+    const Ending other = error ? findingIn(*error->value) : Ending::Failed;
+    if (other != Ending::Failed) return {Ending::Failed, error, other};
+    // Go writes "swapped": false for any failure.
+    if (unswapped && !error && failed->role == Role::Status) {
+      return {Ending::Failed, unswapped, Ending::Mismatch};
+    }
+    return {Ending::Failed};
+  }
+
+  Ended endingOfDenial(Function function) const {
+    // The request of a compare-and-set may succeed while its comparison does not.
+    const bool isCompared = function == Function::CompareAndSet && done;
+    if (isCompared && (flags & flagOf(Role::Swapped)) == 0) return {Ending::Mismatch};
+    expectAlone(*denied);
+    return {Ending::Failed, denied, findingOf(function)};
   }
 };
 
@@ -157,19 +186,23 @@ Ended endingOf(std::span<Field* const> fields, Function function) {
     says.expectAlone(*says.unknown);
     return {Ending::Unknown};
   }
-  if (says.found) return {*says.found};
-  if (says.failed) {
-    says.expectAlone(*says.failed);
-    return {Ending::Failed};
-  }
+  if (says.found) return {.ending = *says.found, .success = {.isStated = true}};
+  if (says.failed) return says.endingOfFailure();
   if (says.error) return says.endingOfError();
-  if (says.denied) {
-    if (function == Function::CompareAndSet) return {Ending::Mismatch};
-    says.expectAlone(*says.denied);
-    return {Ending::Failed, says.denied};
-  }
+  if (says.denied) return says.endingOfDenial(function);
+  if (says.unswapped) return {Ending::Mismatch};
   if (says.empty && !says.done) return {Ending::Unknown, says.empty};
-  return {};
+  return {.success = {says.done != nullptr, says.flags}};
+}
+
+Ending findingOf(Function function) {
+  return isQuestion(function) || function == Function::Delete ? Ending::Absent : Ending::Mismatch;
+}
+
+Ending findingIn(const Form& error) {
+  const std::string text = plainName(error.text);
+  if (containsOneOf(text, signsOfAbsence)) return Ending::Absent;
+  return containsOneOf(text, signsOfMismatch) ? Ending::Mismatch : Ending::Failed;
 }
 
 bool mayTellOutcome(const Field& field) {

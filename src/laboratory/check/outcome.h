@@ -25,11 +25,23 @@ enum class Ending : std::uint8_t {
 // The meaning of a word such as "ok", "rejected" or "ErrMaybe".
 std::optional<Ending> endingOfWord(const Form& word);
 
+// How a record says that its operation succeeded.
+struct Success {
+  bool isStated = false;
+  std::uint8_t flags = 0;  // a bit for each role whose field is true
+};
+
 struct Ended {
   Ending ending = Ending::Done;
-  // The field that leaves open whether the operation failed or is unknown; null: it is certain.
-  const Field* guess = nullptr;
+  const Field* guess = nullptr;   // the field that leaves the ending open; null: it is certain
+  Ending other = Ending::Failed;  // the strictest ending that this field may mean
+  Success success = {};
 };
+
+// What an operation that changed nothing may have found: no key, or another value.
+Ending findingOf(linear::Function function);
+// What the text of an error suggests that the operation found. Failed if nothing.
+Ending findingIn(const Form& error);
 
 // The ending according to all fields with a role that tells it. Marks them as read. Throws
 // Unreadable if it does not understand one, or if two contradict each other.

@@ -10,6 +10,8 @@
 #include <vector>
 
 #include "check/history.h"
+#include "check/outcome.h"
+#include "check/times.h"
 
 namespace raft::check {
 
@@ -47,8 +49,6 @@ class Columns {
   static std::optional<Columns> detect(std::string_view text, bool isFileStart);
   // The next operation as a map, or nothing at the end. Throws Unreadable.
   std::optional<Form> next(Bytes& bytes);
-  // About a line that was skipped, or empty.
-  const std::string& warning() const { return warning_; }
 
  private:
   explicit Columns(bool isLog) : isLog_(isLog) {}
@@ -57,7 +57,6 @@ class Columns {
 
   bool isLog_;            // it has lines that are not operations
   bool inError_ = false;  // the latest operation has an error, which may go on in the next lines
-  std::string warning_ = {};
 };
 
 // Reads the operations of a history one after another, each as a map. The file has EDN, JSON or
@@ -72,8 +71,6 @@ class Records {
   Position at() const { return at_; }
   // The advice for a file that ends too early.
   std::string cutOff() const;
-  // About a line that was skipped, or empty.
-  std::string warning() const { return columns_ ? columns_->warning() : ""; }
 
  private:
   enum class Format : std::uint8_t { Unknown, Edn, Json, Columns };
@@ -101,25 +98,41 @@ struct Word {
 // Null if the model has no such function. Without a model, searches those with byItself. Letter
 // case does not count, and some functions have other names too.
 const Word* findWord(const ModelEntry* model, std::string_view spelled);
+// Whether any model has a function of this name.
+bool isFunctionName(const Form& form);
+// Whether a record is no operation, but marks a phase of the test.
+bool isMark(const Form& record, Fields& fields);
 // The message for a function that a model does not have.
 std::string whyNoFunction(const ModelEntry* model, const std::string& word);
 
 // An operation with the argument and the result as they are in the file.
 struct Call : linear::Operation {
   Told told = {};
-  Position at = {};     // of the argument, or else of the record
-  bool failed = false;  // a Mismatch of a write that says nothing about its version
+  Position at = {};           // of the argument, or else of the record
+  std::uint32_t endLine = 0;  // of the record that tells the ending, even an unknown one
+  Ending ending = Ending::Unknown;
+  Success success = {};
+  bool isOkEvent = false;
+};
+
+// Another reading of a call.
+struct OtherEnding {
+  std::uint32_t doubt;  // a place in Doubts::all
+  Ending ending;
+  std::uint32_t call = 0;  // a place in Calls::all
 };
 
 struct Calls {
-  std::vector<Call> all = {};  // in the order of the calls
+  std::vector<Call> all = {};  // in the order of the lines
   linear::Values values = {};
   std::vector<std::string> processes = {};  // by Operation::process
   bool tuples = false;                      // some value is tagged as jepsen.independent's
   bool conditional = false;                 // writes require a version, which is their `expected`
   std::vector<std::string> notes = {};      // as in History
   std::vector<std::string> warnings = {};
-  std::string note = {};  // a warning, or empty
+  Doubts doubts = {};
+  std::vector<OtherEnding> others = {};
+  std::vector<Timestamp> times = {};  // of each event that has a line of its own; NaN: none
   bool tooLarge = false;  // for HistoryOptions::bytes: calls are missing
 };
 
@@ -128,5 +141,10 @@ Calls readCalls(Bytes& bytes, const HistoryOptions& options, MistakeList& mistak
 
 // Turns the calls into a history.
 History meaningOf(Calls calls, const HistoryOptions& options, MistakeList& mistakes);
+
+// Adds a doubt for times that contradict the order of the lines. Requires the keys of the calls.
+void doubtOrder(const Calls& calls, Doubts& doubts);
+// Adds doubts about values and keys. `calls` has the call of each operation.
+void doubtGaps(History& history, const std::vector<Call>& calls);
 
 }  // namespace raft::check

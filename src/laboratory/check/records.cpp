@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <array>
 #include <format>
 
 #include "check/fields.h"
@@ -52,6 +53,24 @@ Form* historyIn(Form& map) {
   return history;
 }
 
+// Whether a record has enough of an operation to be a damaged or a wrapped one.
+bool resemblesOperation(Fields& fields) {
+  const Field* const function = fields.find(Role::Function);
+  if (function && isFunctionName(*function->value)) return true;
+  const auto has = [&](Role role) { return fields.has(role); };
+  const auto names = std::ranges::count_if(std::array{Role::Process, Role::Key, Role::OpId}, has);
+  const bool tells = std::ranges::any_of(
+      std::array{Role::Value, Role::Input, Role::Output, Role::Call, Role::Return}, has);
+  if (names + (tells ? 1 : 0) >= 2) return true;
+  return std::ranges::any_of(fields.all, [](const Field& field) {
+    if (field.role != Role::Input || field.value->kind != Form::Kind::Map) {
+      return isOfClient(*field.value);
+    }
+    Fields input(*field.value);
+    return resemblesOperation(input);
+  });
+}
+
 // The form without the tag of a record: #jepsen.history.Op{:index 0, …}.
 Form asOperation(Form form) {
   while (form.kind == Form::Kind::Tagged) form = Form(std::move(form.items[0]));
@@ -66,6 +85,18 @@ Form asOperation(Form form) {
 const char* const anOperation =
     "an operation, as in {:process 0, :type :invoke, :f :read, :value nil} or {\"process\": 0, "
     "\"type\": \"invoke\", \"f\": \"read\"}";
+
+bool isMark(const Form& record, Fields& fields) {
+  const bool isTimed = fields.has(Role::Call) || fields.has(Role::Return);
+  if (const Field* type = fields.find(Role::Type)) {
+    return eventTypeOf(*type->value) == EventType::Info && !fields.has(Role::Process) &&
+           !(isTimed && resemblesOperation(fields));
+  }
+  const bool asks = fields.has(Role::Function) || fields.has(Role::Input);
+  return !record.findAny({"process", "f", "call", "Call"}) &&
+         !(asks && (isTimed || fields.has(Role::Process) || fields.has(Role::Key))) &&
+         !resemblesOperation(fields);
+}
 
 // Detects the format of the file.
 void Records::begin() {

@@ -13,6 +13,8 @@ constexpr Timestamp largest = 0x1p62L - 1;
 // Go's zero time, in the year 1.
 constexpr Timestamp unset = -62'135'596'800e9L;
 
+}  // namespace
+
 std::optional<Timestamp> timestampOf(const Form& form) {
   const bool isInst = form.kind == Form::Kind::Tagged && form.text == "inst";
   const std::string& given = isInst ? form.items[0].text : form.text;
@@ -29,8 +31,6 @@ std::optional<Timestamp> timestampOf(const Form& form) {
   const auto [at, error] = std::from_chars(text.data(), end, time);
   return error == std::errc() && at == end ? std::optional(time) : std::nullopt;
 }
-
-}  // namespace
 
 Timestamp timeOfCall(const Form& form) {
   const std::optional<Timestamp> time = timestampOf(form);

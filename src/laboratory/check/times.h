@@ -1,6 +1,7 @@
-// The times of an operation that is in one record. Internal.
+// The times in records. Internal.
 #pragma once
 #include <limits>
+#include <optional>
 #include <utility>
 
 #include "check/form.h"
@@ -12,6 +13,8 @@ using Timestamp = long double;
 inline constexpr Timestamp endless = std::numeric_limits<Timestamp>::infinity();
 using Times = std::pair<Timestamp, Timestamp>;  // the call and the return
 
+// Reads a number, or a date with a time.
+std::optional<Timestamp> timestampOf(const Form& form);
 // Reads a number from 0 on, or a date with a time. Throws Unreadable for anything else.
 Timestamp timeOfCall(const Form& form);
 // Like timeOfCall(), but returns `endless` for null and for recorders' spellings of "never".

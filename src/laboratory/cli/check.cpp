@@ -34,7 +34,6 @@ int readAndJudge(const std::string& path, const std::string& name, const Options
     return exitUnknown;
   }
   if (!read.history) return exitBadInput;
-  if (!read.note.empty()) printError(std::format("{}:{}\n", shown, read.note));
   check::JudgeOptions judging = options.judging;
   judging.firstAlone = options.quiet;
   judging.interrupted = interrupted;
@@ -44,6 +43,10 @@ int readAndJudge(const std::string& path, const std::string& name, const Options
   };
   const check::Judgement judgement = check::judge(*read.history, judging);
   progress.clear();
+  if (judgement.refusal) {
+    printError(mistakeText(name, *judgement.refusal, ""));
+    return judgement.interrupted ? exitInterrupted : exitBadInput;
+  }
   print(options.json ? jsonOf(judgement, name)
                      : textOf(judgement, name,
                               {options.quiet, {options.width, options.ascii, options.style()}}));

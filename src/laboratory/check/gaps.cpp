@@ -1,0 +1,192 @@
+// Finds what the operations of a history lack, and what their responses say beyond the model.
+#include <algorithm>
+#include <format>
+#include <map>
+#include <set>
+
+#include "check/reading.h"
+
+namespace raft::check {
+namespace {
+
+using linear::Function;
+using linear::nil;
+using linear::ObjectKind;
+using linear::Operation;
+using linear::untold;
+using linear::ValueId;
+
+class GapFinder {
+ public:
+  GapFinder(History& history, const std::vector<Call>& calls) : history_(history), calls_(calls) {}
+
+  void find() {
+    for (std::size_t i = 0; i < calls_.size(); ++i) {
+      const Call& call = calls_[i];
+      const Operation& operation = history_.operations[i];
+      if (isQuestion(call.function) && call.ending == Ending::Unknown) continue;
+      if (history_.keyed) lookAtKey(call);
+      if (call.argument == untold) lookAtMissingValue(call, operation);
+      if (call.ending != Ending::Done) continue;
+      if (isQuestion(call.function)) {
+        lookAtAnswer(call);
+      } else if (call.function == Function::Transact) {
+        lookAtSteps(call, operation);
+      } else if (saysMore(call, operation)) {
+        doubtResult(call, operation);
+      }
+    }
+  }
+
+ private:
+  bool isOf(ObjectKind kind) const { return history_.model->kind == kind; }
+  void open(std::uint32_t line, std::string sentence) {
+    history_.doubts.add(Doubt::Kind::Open, {line, 1}, std::move(sentence));
+  }
+  void reread(std::uint32_t line, const Operation& instead, std::string sentence) {
+    Doubts& doubts = history_.doubts;
+    const std::uint32_t place = doubts.add(Doubt::Kind::Accuses, {line, 1}, std::move(sentence));
+    doubts.all[place].reread(instead, {line, 1});
+  }
+  // The text of a value that is no collection, without the colon of a keyword.
+  std::string_view bareText(ValueId value) const {
+    if (value == untold || values_.isList(value) || values_.isSet(value)) return {};
+    const std::string_view text = values_.text(value);
+    return text.substr(!values_.isString(value) && text.starts_with(':') ? 1 : 0);
+  }
+
+  void lookAtKey(const Call& call) {
+    if (call.key == nil) {
+      return open(call.told.callLine,
+                  "this operation has no key, and others have one: expected a key in each, also "
+                  "if it is 0 or empty");
+    }
+    if (!keys_.insert(call.key).second || bareText(call.key).empty()) return;
+    const auto [first, isNew] = spellings_.emplace(bareText(call.key), call.key);
+    if (isNew) return;
+    open(call.told.callLine, std::format("the keys {} and {} may be one: expected one spelling",
+                                         values_.tell(first->second), values_.tell(call.key)));
+  }
+
+  void lookAtMissingValue(const Call& call, Operation operation) {
+    constexpr Function needValue[] = {Function::Write, Function::Append, Function::Add,
+                                      Function::Remove};
+    if (!std::ranges::contains(needValue, call.function)) return;
+    std::string sentence = std::format(
+        "this {} has no value: expected \"value\", also if it is null, 0 or empty (in Go, without "
+        "omitempty)",
+        call.told.function);
+    if (call.function != Function::Write || !onlyEqualityCounts_) {
+      return open(call.told.callLine, std::move(sentence));
+    }
+    // If a value that nobody reads fits here, every value does.
+    operation.argument = values_.atom("#missing");
+    reread(call.told.callLine, operation, std::move(sentence));
+  }
+
+  void lookAtAnswer(const Call& call) {
+    if (call.result == untold) {
+      return open(call.endLine,
+                  std::format("this {} succeeds without a value: expected \"value\", also if it is "
+                              "null, 0 or empty (in Go, without omitempty)",
+                              call.told.function));
+    }
+    if (!isOf(ObjectKind::Set) || !values_.isList(call.result)) return;
+    const auto items = values_.items(call.result);
+    if (std::set(items.begin(), items.end()).size() == items.size()) return;
+    open(call.endLine, "this read shows an item twice, and no set does: expected each item once");
+  }
+
+  void lookAtSteps(const Call& call, const Operation& operation) {
+    const auto asked = values_.items(operation.argument);
+    for (std::size_t i = 0; i < asked.size(); ++i) {
+      const auto step = values_.items(asked[i]);
+      const bool reads = values_.text(step[0]) == "r";
+      if (reads && call.result == untold) {
+        return open(call.endLine,
+                    "this txn succeeds without a value: expected its steps, with what they read");
+      }
+      if (reads || operation.result == untold) continue;
+      const ValueId echo = values_.items(values_.items(call.result)[i])[2];
+      if (echo != nil && echo != step[2]) {
+        return open(call.endLine,
+                    "this txn writes other values than in its call: expected the same ones");
+      }
+    }
+  }
+
+  bool isNo(ValueId value) const { return bareText(value) == "false" || bareText(value) == "0"; }
+
+  // Whether the result of a change is more than an echo, an acknowledgement, or what the model
+  // judges.
+  bool saysMore(const Call& call, const Operation& operation) const {
+    ValueId result = call.result;
+    if (result == untold || result == call.argument) return false;
+    const bool isNumbered = isOf(ObjectKind::Log) || isOf(ObjectKind::Versioned);
+    if (isNumbered && values_.isList(result) && values_.items(result).size() == 2) {
+      result = values_.items(result)[1];
+      if (values_.isList(call.argument) && values_.items(call.argument).size() == 2 &&
+          values_.items(call.argument)[1] == result) {
+        return false;
+      }
+    } else if (operation.result != untold) {
+      return false;
+    }
+    if (result == nil || result == operation.argument || result == operation.expected) return false;
+    return !isAcknowledgement(call, result);
+  }
+
+  bool isAcknowledgement(const Call& call, ValueId result) const {
+    const Form word = {.kind = Form::Kind::String, .text = std::string(bareText(result))};
+    if (values_.isEmptyString(result) || word.text == "true") return true;
+    if (endingOfWord(word) == Ending::Done) return true;
+    switch (call.function) {
+      case Function::Write:
+      case Function::Append:
+      case Function::Enqueue:
+        // An output may be a revision or a length. But to Knossos, the value of an ok is the one
+        // that was written.
+        return !call.isOkEvent && values_.countOf(result);
+      case Function::Acquire:
+      case Function::Release: return !isNo(result) && !endingOfWord(word);  // such as a token
+      default: return word.text == "1" && !isOf(ObjectKind::Counter);
+    }
+  }
+
+  void doubtResult(const Call& call, Operation operation) {
+    if (call.function == Function::Delete && isNo(call.result)) {
+      operation.function = Function::Read;
+      operation.result = nil;
+      return reread(call.endLine, operation,
+                    "this delete may have failed or found no key: expected \"status\": ok, fail or "
+                    "not found instead of its result");
+    }
+    std::string sentence = std::format(
+        "this {} is answered with a value that its call does not have, and the model does not "
+        "judge it: expected the value of the call or none, and any failure as the outcome",
+        call.told.function);
+    const bool mayBeAll = values_.isString(call.result) || values_.isList(call.result);
+    if (call.function != Function::Append || !isOf(ObjectKind::KeyValue) || !mayBeAll) {
+      return open(call.endLine, std::move(sentence));
+    }
+    operation.result = call.result;  // the whole new value
+    reread(call.endLine, operation, std::move(sentence));
+  }
+
+  History& history_;
+  const std::vector<Call>& calls_;
+  linear::Values& values_ = history_.values;
+  const bool onlyEqualityCounts_ = std::ranges::none_of(calls_, [](const Call& call) {
+    return call.function == Function::Append || call.outcome == linear::Outcome::Mismatch;
+  });
+  std::set<ValueId> keys_ = {};
+  std::map<std::string, ValueId> spellings_ = {};
+};
+
+}  // namespace
+
+void doubtGaps(History& history, const std::vector<Call>& calls) {
+  GapFinder(history, calls).find();
+}
+
+}  // namespace raft::check

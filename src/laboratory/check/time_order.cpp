@@ -1,0 +1,90 @@
+// Compares the order of the lines with the times that they carry. Small contradictions are usual,
+// because a client reads the clock before it gets to write its line.
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <numeric>
+#include <ranges>
+#include <tuple>
+
+#include "check/reading.h"
+
+namespace raft::check {
+namespace {
+
+struct TimedEvent {
+  Timestamp time;
+  bool isResponse;
+  std::uint32_t number;
+  std::uint32_t line;
+};
+using TimedEvents = std::vector<TimedEvent>;
+
+// The events of each key, in the order of their lines.
+std::map<linear::ValueId, TimedEvents> eventsByKey(const Calls& calls) {
+  std::map<linear::ValueId, TimedEvents> out;
+  for (const Call& call : calls.all) {
+    TimedEvents& events = out[call.key];
+    const Timestamp called = calls.times[call.call];
+    events.push_back({called, false, call.call, call.told.callLine});
+    if (call.response == linear::never) continue;
+    // A clock may jump back, but no response comes before its call.
+    const Timestamp answered = calls.times[call.response];
+    events.push_back({answered < called ? called : answered, true, call.response, call.endLine});
+  }
+  for (auto& [key, events] : out) std::ranges::sort(events, {}, &TimedEvent::number);
+  return out;
+}
+
+// Only the order between a call and a response decides what may take effect first.
+const TimedEvent* firstContradiction(const TimedEvents& events) {
+  Timestamp latestCall = -endless;
+  Timestamp latestResponse = -endless;
+  for (const TimedEvent& event : events) {
+    if (event.time < (event.isResponse ? latestCall : latestResponse)) return &event;
+    Timestamp& latest = event.isResponse ? latestResponse : latestCall;
+    latest = std::fmax(latest, event.time);
+  }
+  return nullptr;
+}
+
+// Deals out the numbers of these events by time. At equal times, calls come first.
+void placeByTime(const TimedEvents& events, std::vector<std::uint32_t>& placeOfEvent) {
+  TimedEvents sorted = events;
+  std::ranges::sort(sorted, {}, [](const TimedEvent& event) {
+    return std::tuple(event.time, event.isResponse, event.number);
+  });
+  for (std::size_t i = 0; i < events.size(); ++i) placeOfEvent[sorted[i].number] = events[i].number;
+}
+
+bool hasTime(Timestamp time) { return !std::isnan(time); }
+
+}  // namespace
+
+void doubtOrder(const Calls& calls, Doubts& doubts) {
+  auto told = calls.times | std::views::filter(hasTime);
+  if (std::ranges::is_sorted(told)) return;
+  for (const auto& [key, events] : eventsByKey(calls)) {
+    const TimedEvent* const first = firstContradiction(events);
+    if (!first) continue;
+    const Position at = {first->line, 1};
+    if (!std::ranges::all_of(events, hasTime, &TimedEvent::time)) {
+      doubts.add(Doubt::Kind::Open, at,
+                 "its time is before that of a line above, and other lines have no time: expected "
+                 "a time in each line and the lines sorted by it, or no times");
+      continue;
+    }
+    Doubt& doubt = doubts.all[doubts.add(
+        Doubt::Kind::Either, at,
+        "its time is before that of a line above: expected the lines sorted by time; if their "
+        "order is right and the clocks are not, remove the times")];
+    doubt.firstOfKey.emplace(key, at);
+    if (doubt.placeOfEvent.empty()) {
+      doubt.placeOfEvent.resize(calls.times.size());
+      std::ranges::iota(doubt.placeOfEvent, 0u);
+    }
+    placeByTime(events, doubt.placeOfEvent);
+  }
+}
+
+}  // namespace raft::check
