@@ -73,17 +73,16 @@ class Keys(Kinds):
 
     def test_that_only_some_values_have_are_told(self):
         text = self.PAIRS % "nil" + events((2, "call", "write", "8"))
-        self.gives(NOT, text, says=["Line 3 calls read with [:b nil], as if that were [key value], "
-                                    "but line 5 does not"])
+        self.gives(NOT, text, says=["Line 5: line 3 calls read with [:b nil], as if that were [key "
+                                    "value], but this call does not"])
 
 
 class Reads(Kinds):
-    def test_without_a_value_are_counted(self):
+    def test_without_a_value_are_refused(self):
         silent = "{:process 1 :type :invoke :f :read}\n{:process 1 :type :ok :f :read}\n"
         written = events((0, "call", "write", "5"))
-        self.gives(OK, written + silent, says=["What is answered in line 4 has no value"])
-        self.gives(OK, written + 2 * silent,
-                   says=["2 reads are answered without a value, the first in line 4"])
+        self.gives(BAD, written + silent, says=[":4:1:", "this read succeeds without a value"])
+        self.gives(BAD, written + 2 * silent, says=[":4:1:", "this line and 1 more like it"])
 
     def test_of_a_missing_key_tell_nil_or_an_empty_string(self):
         for told, said in (('""', "may read as an empty string here"), ("nil", "linearizable")):
@@ -221,9 +220,8 @@ class Models(Kinds):
         self.judged("fifo-queue", put + inOrder, put + inOrder[::-1])
         text = self.judged("unordered-queue", put + inOrder[::-1], put + 2 * inOrder[:1])
         silent = "{:process 1 :type :invoke :f :dequeue}\n{:process 1 :type :ok :f :dequeue}\n"
-        self.gives(OK, text + silent, "--model", "unordered-queue",
-                   says=["The dequeue that is answered in line 10 tells no value: it is judged as "
-                         "if it had no response."])
+        self.gives(BAD, text + silent, "--model", "unordered-queue",
+                   says=[":10:1:", "this dequeue succeeds without a value"])
         self.gives(BAD, "{:process 0 :type :invoke :f :enqueue}", "--model", "fifo-queue",
                    says=["enqueue is called without a value: expected one, since nil answers"])
 

@@ -58,7 +58,8 @@ class Outcomes(Case):
 
     def test_a_write_with_an_unknown_outcome_may_be_seen_late(self) -> None:
         unknown: list[Record] = [
-            {"status": "unknown", "return": 0}, {"unknown": True, "ok": False}, {"err": "EOF"},
+            {"status": "unknown", "return": 0}, {"unknown": True, "ok": False},
+            {"err": "EOF", "status": "unknown"},
             {"ok": False, "error": "context deadline exceeded"}, {"output": {"Err": "ErrMaybe"}},
             {"timed_out": True}, {"completed": False}, {"return": -1}, {"return": 2**63 - 1},
             {"return": 2**63 - 1, "ok": False}]
@@ -87,15 +88,12 @@ class Outcomes(Case):
         self.gives(BAD, lines(whole(1, "put", value=1, ok=False), whole(9, "get", ok=False)),
                    says="all reads and writes failed, so it may mean something else")
 
-    def test_a_doubt_is_told_even_in_quiet(self) -> None:
-        self.gives(OK, self.second_write({"error": "EOF"}, "b"), "-q",
-                   says="Line 2: 'error' does not say whether the operation took effect")
-        self.gives(OK, self.second_write({"valid": False}, "b"), "-q", says="'valid' is not read")
-        self.gives(OK, self.second_write({"ok": True}, "b"), "-q",
-                   says="Line 2 says that its write succeeded, and line 1 does not")
-        text = lines(whole(1, "put", value=1), whole(9, "get", seen=2))
-        self.gives(OK, text, "-q", says="What is answered in line 2 has no value")
-        self.gives(OK, text, "--json", says="It does not read 'seen'.")
+    def test_a_doubt_is_told_beside_a_violation_even_in_quiet(self) -> None:
+        self.gives(NOT, self.second_write({"ok": False}, "b"), "-q",
+                   says="Line 2: 'ok' does not say whether the operation failed")
+
+    def test_unread_fields_are_named(self) -> None:
+        self.gives(OK, self.second_write({"node": 2}, "b"), "--json", says="does not read 'node'.")
 
     def test_a_read_tells_nothing_unless_it_was_answered(self) -> None:
         write = whole(1, "put", value="a")
@@ -203,8 +201,8 @@ class Jepsen(Case):
             text = "\n".join(LOG).replace("print", logger)
             self.gives(NOT, text, says="2 operations")
             self.gives(NOT, setup + text, says="2 operations")
-        self.gives(OK, "\n".join(LOG[:3] + [LOGGER % "mine" + STALE[3]]), "-q",
-                   says="Line 4 is skipped although it contains the columns of an operation")
+        self.gives(BAD, "\n".join(LOG[:3] + [LOGGER % "mine" + STALE[3]]),
+                   says="4:1: this line contains an operation")
         self.gives(BAD, "\n".join(LOG)[:-8], says="this line is not an operation")
 
     def test_a_map_that_begins_with_its_type_is_not_columns(self) -> None:

@@ -1,4 +1,4 @@
-"""Gives the program too large a run, too little memory, SIGTERM, and hunts that lack parts."""
+"""Gives the program too large a run, too little memory, SIGTERM, and inputs that lack parts."""
 import json
 import resource
 import signal
@@ -83,6 +83,33 @@ class Terminated(Cli):
 
     def test_a_measurement_does_not_wait_for_a_long_run(self):
         self.terminate("measure", self.file("long.yaml", "until: 100000 min\n" + MEASURE))
+
+
+class Omissions(Cli):
+    def test_a_hunt_without_a_run_does_not_pass(self):
+        self.refused(run("hunt", "--time", "0s"), "--time ended before the first run")
+
+    def test_a_diagram_is_not_drawn_beside_a_missing_file(self):
+        good = self.file("good.yaml", "until: 1 ms\n")
+        self.refused(run("run", good, self.folder / "none.yaml", "--mermaid", ".."), "no such file")
+
+    def test_a_linked_folder_is_run_once_and_a_broken_link_is_named(self):
+        self.file("all/good.yaml", "until: 1 ms\n")
+        self.file("other/bad.yaml", "until: 1 ms\nexpect: there is a leader\n")
+        top = self.folder / "all"
+        for name, target in (("back", ".."), ("here", "."), (".#good.yaml", "lock")):
+            (top / name).symlink_to(target)
+        self.assertEqual(run("run", top).returncode, 0)
+        (top / "gone.yaml").symlink_to("nowhere")
+        done = run("run", top)
+        self.assertEqual(done.returncode, 2)
+        self.assertIn("gone.yaml: this link leads nowhere", done.stderr)
+        (top / "gone.yaml").unlink()
+        for name in ("one", "two"):
+            (top / name).symlink_to("../other")
+        done = run("run", top, "--seeds", "1..1")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("2 scenarios", done.stdout)
 
 
 class Reports(Cli):

@@ -214,20 +214,22 @@ class CallReader {
           form->at, "{} is not a type of event{}", text::quoted(word),
           text::suggestion(word, {"invoke", "ok", "fail", "info"}, "invoke, ok, fail or info"));
     }
+    const std::uint32_t event = events_;
     if (type == EventType::Call) {
       called(caller, record, dialect_.requestOf(fields));
     } else {
       responded(caller, record, fields, *type);
     }
-    noteTime(fields, type == EventType::Call ? Role::Call : Role::Return);
+    if (events_ != event) noteTime(fields, type == EventType::Call ? Role::Call : Role::Return);
   }
 
-  // Gives the event of this record its time, if the record made one.
+  // Gives the latest event its time.
   void noteTime(Fields& fields, Role ownTime) {
-    if (calls_.times.size() == events_) return;
     const Field* const field = fields.has(ownTime) ? fields.find(ownTime) : fields.find(Role::Time);
     const std::optional<Timestamp> time = field ? timestampOf(*field->value) : std::nullopt;
-    calls_.times.resize(events_, time.value_or(std::numeric_limits<Timestamp>::quiet_NaN()));
+    if (!time && calls_.times.empty()) return;
+    calls_.times.resize(events_, std::numeric_limits<Timestamp>::quiet_NaN());
+    if (time) calls_.times.back() = *time;
   }
 
   void called(Caller& caller, const Form& record, const Request& request) {

@@ -390,11 +390,11 @@ Reply Dialect::replyOfFail(Fields& record, Function function) {
       "may say what this failed operation found: expected the type ok with the value null for a "
       "missing key, \"error\": \"mismatch\" for another value, or else another error";
   if (error && !isZero(error->value)) {
-    const Ending found = findingIn(*error->value);
-    if (compares && endingOfWord(*error->value) == Ending::Mismatch) {
+    const std::optional<Ending> found = endingOfWord(*error->value);
+    if (compares && found == Ending::Mismatch) {
       out.ending = Ending::Mismatch;
-    } else if (found != Ending::Failed) {
-      doubt(out, *error, found, sentence);
+    } else if (found == Ending::Absent) {
+      doubt(out, *error, Ending::Absent, sentence);
     }
   } else if (compares && swapped && truthOf(*swapped->value) == false) {
     doubt(out, *swapped, Ending::Mismatch, sentence);

@@ -132,7 +132,7 @@ struct Calls {
   std::vector<std::string> warnings = {};
   Doubts doubts = {};
   std::vector<OtherEnding> others = {};
-  std::vector<Timestamp> times = {};  // of each event that has a line of its own; NaN: none
+  std::vector<Timestamp> times = {};  // of the events, if any line has one; NaN: none
   bool tooLarge = false;  // for HistoryOptions::bytes: calls are missing
 };
 

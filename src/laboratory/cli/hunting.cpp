@@ -135,6 +135,9 @@ class Hunting {
                                           .stop = [this] { return isOver(); },
                                           .progress = tell});
     progress.clear();
+    if (tally.runs == 0 && !interrupted()) {
+      return refuse("--time ended before the first run: expected a longer time, such as 60s");
+    }
     say(summary(tally));
     // The record comes first: a scheduler may kill the program while it shrinks.
     bool isWritten = writeRecord(tally);
@@ -265,14 +268,14 @@ struct Records {
   }
 };
 
-// A line with the seeds between the hunted ones. Empty if there are none.
+// The seeds between the hunted ones. Empty if there are none.
 std::string gapsText(const hunt::Tally& tally) {
   std::vector<Seeds> gaps;
   for (std::size_t i = 1; i < tally.seeds.size(); ++i) {
     const Seeds gap{tally.seeds[i - 1].second + 1, tally.seeds[i].first - 1};
     if (gap.first <= gap.last) gaps.push_back(gap);
   }
-  return gaps.empty() ? "" : "missing: seeds " + textOf(std::move(gaps)) + "\n";
+  return gaps.empty() ? "" : textOf(std::move(gaps));
 }
 
 }  // namespace
@@ -291,14 +294,21 @@ int report(const Options& options) {
   const hunt::Tally& all = records.sum;
   if (records.overlap || (records.leftOut != 0 && all.seeds.empty())) return exitBadInput;
   const Style style = options.style();
-  const std::string text = totals(all) + "\n" + gapsText(all) + coverageText(all.coverage) + "\n" +
+  const std::string gaps = gapsText(all);
+  const std::string missing = gaps.empty() ? "" : "missing: seeds " + gaps + "\n";
+  const std::string text = totals(all) + "\n" + missing + coverageText(all.coverage) + "\n" +
                            findsText(all, style);
   print(options.ascii ? inAscii(text) : text);
   print(conclusionText(all, style));
   const int code = exitCodeOf(all);
-  if (records.leftOut == 0) return code;
-  refuse("the sum lacks {}; the messages at the top say why",
-         trace::counted(records.leftOut, "part"));
+  if (records.leftOut != 0) {
+    refuse("the sum lacks {}; the messages at the top say why",
+           trace::counted(records.leftOut, "part"));
+  } else if (!gaps.empty()) {
+    refuse("the sum lacks seeds {}: hunt them, or report each range by itself", gaps);
+  } else {
+    return code;
+  }
   return code == exitFails ? code : exitBadInput;
 }
 

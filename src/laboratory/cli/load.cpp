@@ -24,23 +24,53 @@ bool isScenario(const fs::path& path) {
   return path.extension() == ".yaml" || path.extension() == ".yml";
 }
 
+bool isWithin(const fs::path& path, const fs::path& folder) {
+  return std::ranges::mismatch(path, folder).in2 == folder.end();
+}
+
+// Whether a link leads to a folder outside the trees that are searched already. Adds it to them.
+bool leadsFurther(const fs::path& link, std::vector<fs::path>& trees) {
+  std::error_code error;
+  const fs::path target = fs::canonical(link, error);
+  const auto contains = [&](const fs::path& tree) { return isWithin(target, tree); };
+  const bool leadsBack = isWithin(fs::canonical(link.parent_path(), error), target);
+  if (leadsBack || std::ranges::any_of(trees, contains)) return false;
+  trees.push_back(target);
+  return true;
+}
+
+// Emacs locks a file with such a link, and hides it.
+bool isBrokenLink(const fs::directory_entry& entry) {
+  std::error_code error;
+  return entry.is_symlink(error) && !entry.exists(error) &&
+         !entry.path().filename().string().starts_with('.');
+}
+
 // Adds the scenarios of a folder and of those below it. If a folder cannot be read, prints the
 // reason and returns false: no scenario may be skipped in silence.
-bool collect(const fs::path& folder, std::vector<std::string>& out) {
+bool collect(const fs::path& folder, std::vector<fs::path>& trees, std::vector<std::string>& out) {
   bool good = true;
   std::error_code error;
   fs::directory_iterator at(folder, error);
   for (; !error && at != fs::directory_iterator(); at.increment(error)) {
     std::error_code gone;  // files that vanish meanwhile are neither
     if (at->is_directory(gone)) {
-      const bool link = at->is_symlink(gone);  // it might lead back here
-      if (!link && !collect(at->path(), out)) good = false;
+      const bool isNew = !at->is_symlink(gone) || leadsFurther(at->path(), trees);
+      if (isNew && !collect(at->path(), trees, out)) good = false;
     } else if (isScenario(at->path()) && at->is_regular_file(gone)) {
       out.push_back(at->path().string());
+    } else if (isScenario(at->path()) && isBrokenLink(*at)) {
+      good = blame(at->path().string(), "this link leads nowhere: expected a scenario; remove it");
     }
   }
   if (error) blame(folder.string(), "cannot be read: {}", error.message());
   return good && !error;
+}
+
+bool collect(const fs::path& folder, std::vector<std::string>& out) {
+  std::error_code error;
+  std::vector<fs::path> trees = {fs::canonical(folder, error)};
+  return collect(folder, trees, out);
 }
 
 std::optional<fs::path> shipped(const std::string& name) {

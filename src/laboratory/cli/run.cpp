@@ -104,6 +104,7 @@ int run(const Options& options) {
   for (const Loaded& each : scenarios) printError(each.warnings);
   if (options.diagram) {
     const auto& [kind, stretch] = *options.diagram;
+    if (found.missing != 0) return exitBadInput;
     if (found.files.size() == 1) return draw(scenarios[0], kind, stretch, options);
     return refuse("a diagram shows one run: expected one scenario, not {}", found.files.size());
   }

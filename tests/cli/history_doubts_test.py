@@ -1,0 +1,263 @@
+"""Histories that leave something open: `raftlab check` passes one only if every reading does."""
+import itertools
+import json
+import random
+import subprocess
+import unittest
+from typing import Any
+
+from support.programs import program
+
+PROGRAM = str(program("raftlab"))
+OK, NOT, BAD, UNKNOWN = 0, 1, 2, 3
+Record = dict[str, Any]
+
+
+def op(function: str, **more: Any) -> Record:
+    return {"op": function, **more}
+
+
+def in_turn(*operations: Record) -> list[Record]:
+    """Whole operations, one after another."""
+    return [{"call": 10 * i, "return": 10 * i + 5, **each} for i, each in enumerate(operations)]
+
+
+def pair(function: str, value: Any, process: Any = 0, **response: Any) -> list[Record]:
+    call = {"process": process, "type": "invoke", "f": function, "value": value}
+    return [call, {**call, "type": "ok", **response}]
+
+
+def read(value: Any, process: Any = 0, **response: Any) -> list[Record]:
+    call, answer = pair("read", None, process, **response)
+    return [call, {**answer, "value": value}]
+
+
+def timed(events: list[Record], *times: Any, name: str = "time") -> list[Record]:
+    return [event if time is None else {**event, name: time} for event, time in zip(events, times)]
+
+
+def check(history: list[Record] | str, *flags: str) -> tuple[int, str]:
+    text = history if isinstance(history, str) else "\n".join(map(json.dumps, history))
+    done = subprocess.run([PROGRAM, "check", "-", *flags], input=text, text=True, timeout=120,
+                          capture_output=True, check=False)
+    return done.returncode, " ".join((done.stdout + done.stderr).split())
+
+
+PUT = op("put", value=1)
+WRITE = pair("write", 1)
+
+
+class Case(unittest.TestCase):
+    def gives(self, code: int, history: list[Record] | str, *flags: str) -> None:
+        found, words = check(history, *flags)
+        self.assertEqual(found, code, f"{history}\n{words}")
+
+    def refuses(self, line: int, says: str, history: list[Record] | str, *flags: str) -> None:
+        found, words = check(history, *flags)
+        self.assertEqual(found, BAD, f"{history}\n{words}")
+        self.assertRegex(words, rf"^standard input:{line}:\d+: .*expected")
+        self.assertIn(says, words)
+        self.assertNotIn("linearizable", words)
+
+
+class Values(Case):
+    def test_a_read_without_its_value_never_passes(self) -> None:
+        silent = [{"process": 0, "type": kind, "f": "read"} for kind in ("invoke", "ok")]
+        for flags in ((), ("-q",), ("--json",)):
+            self.refuses(4, "omitempty", WRITE + silent, *flags)
+        self.refuses(2, "omitempty", in_turn(PUT, op("get", seen=2)))
+        self.refuses(2, "omitempty", in_turn(op("put", value=0),
+                                             {"Input": {"Op": "get", "Value": 0}, "Output": {}}))
+        self.refuses(2, "omitempty", "0 :invoke :read nil\n0 :ok :read")
+        self.refuses(1, "omitempty", in_turn(op("dequeue")), "--model", "fifo-queue")
+        self.refuses(1, "what they read", in_turn(op("txn", value=[["r", "x", None]])),
+                     "--model", "multi-register")
+        self.gives(OK, in_turn(op("txn", value=[["w", "x", 1]])), "--model", "multi-register")
+        self.gives(OK, in_turn(op("get", found=False), PUT))
+        self.gives(NOT, WRITE + silent + read(2))
+
+    def test_a_write_without_its_value_passes_if_nobody_can_have_seen_it(self) -> None:
+        self.refuses(2, "omitempty", in_turn(PUT, op("put"), op("get", output=None)))
+        self.gives(OK, in_turn(op("put"), PUT, op("get", output=1)))
+        self.refuses(1, "omitempty", in_turn(op("add")), "--model", "set")
+        self.gives(OK, [{"process": 0, "type": "invoke", "f": "write"}, WRITE[1]] + read(1))
+
+    def test_a_response_says_no_more_than_the_model_judges(self) -> None:
+        call = WRITE[0]
+        self.refuses(2, "does not judge", [call, {**call, "type": "ok", "value": 2}] + read(1))
+        for answer in (None, 1, "OK", True):
+            self.gives(OK, [call, {**call, "type": "ok", "value": answer}] + read(1))
+        self.gives(OK, in_turn(op("put", value=1, output=17)))
+        self.refuses(1, "does not judge", in_turn(op("put", value=1, output="NOT_STORED")))
+        self.refuses(1, "does not judge", in_turn(op("add", value=2, output=7)),
+                     "--model", "counter")
+        self.refuses(1, "does not judge", in_turn(op("add", value=2, output=False)),
+                     "--model", "set")
+        self.refuses(1, "does not judge", in_turn(op("append", value="a", output=[1, "b"])))
+        self.refuses(1, "other values", in_turn(op("txn", value=[["w", 1, 1]], output=[["w", 1, 2]])),
+                     "--model", "multi-register")
+        first = op("put", value="a")
+        self.gives(OK, in_turn(first, op("append", value="b", output="ab")))
+        self.refuses(2, "does not judge", in_turn(first, op("append", value="b", output="xb")))
+
+    def test_no_second_value_is_skipped(self) -> None:
+        self.gives(NOT, read(None, result=7))
+        self.refuses(4, "'result' differs", WRITE + read(1, result=7))
+        self.gives(OK, WRITE + read(1, result="ok"))
+        self.refuses(1, "'value' and 'val' differ", in_turn(op("put", value=1, val=2)))
+        self.refuses(1, "has a value", in_turn(op("get", output=7, found=False)))
+        self.refuses(1, "would not compare", in_turn(op("put", value=1, expected=5)))
+        self.gives(OK, in_turn(op("put", value=1, expected=0, to="n2", **{"from": "n1"})))
+        self.refuses(2, "twice", in_turn(op("add", value=1), op("read", output=[1, 1])),
+                     "--model", "set")
+
+    def test_no_object_is_split_by_its_keys(self) -> None:
+        self.refuses(2, "has no key", in_turn(op("put", key="x", value=1), op("get", output=None)))
+        self.refuses(2, "may be one",
+                     in_turn(op("put", key=1, value=1), op("get", key="1", output=None)))
+        unanswered = pair("read", ["a", None], type="info")
+        self.refuses(3, "[key value]", unanswered + WRITE)
+
+
+class Comparisons(Case):
+    MISMATCHES: list[Record] = [
+        {"swapped": False}, {"output": {"swapped": False}}, {"ok": True, "swapped": False},
+        {"status": "mismatch"}, {"error": "mismatch"}, {"output": False},
+        {"status": "ok", "success": False}]
+
+    def test_a_mismatch_is_judged(self) -> None:
+        for outcome in self.MISMATCHES:
+            self.gives(NOT, in_turn(PUT, op("cas", old=1, new=2, **outcome)))
+            self.gives(OK, in_turn(PUT, op("cas", old=3, new=2, **outcome)))
+
+    def test_a_mismatch_in_an_event_is_judged(self) -> None:
+        outcomes: list[Record] = [
+            {"swapped": False}, {"swapped": 0}, {"value": False}, {"result": False},
+            {"output": {"swapped": False}}, {"type": "return", "value": False},
+            {"type": "fail", "error": "mismatch"}]
+        for outcome, (old, code) in itertools.product(outcomes, ((1, NOT), (3, OK))):
+            call = pair("cas", [old, 2])[0]
+            self.gives(code, WRITE + [call, {**call, "type": "ok", **outcome}] + read(1))
+
+    def test_a_failure_that_may_be_a_mismatch_passes_only_as_both(self) -> None:
+        outcomes: list[Record] = [{"ok": False}, {"status": "fail", "swapped": False},
+                                  {"error": "compare failed: the value is 7"}]
+        for outcome in outcomes:
+            self.refuses(2, "depends", in_turn(PUT, op("cas", old=1, new=2, **outcome)))
+            self.gives(OK, in_turn(PUT, op("cas", old=3, new=2, **outcome)))
+        self.gives(NOT, in_turn(PUT, op("cas", old=1, new=2, ok=False)), "--failed-cas", "compared")
+        self.gives(OK, in_turn(PUT, op("cas", old=1, new=2, status="fail")))
+        self.gives(OK, WRITE + pair("cas", [1, 2], type="fail"))
+
+    def test_an_omitted_flag_may_be_false(self) -> None:
+        first = op("cas", old=1, new=2, swapped=True)
+        for old in (2, 3):
+            self.refuses(3, "omitempty", in_turn(PUT, first, op("cas", old=old, new=4)))
+        self.gives(NOT, in_turn(PUT, first, op("cas", old=2, new=4), op("get", output=9)))
+
+    def test_a_missing_key_is_judged(self) -> None:
+        for change in (op("delete"), op("cas", old=3, new=2)):
+            self.gives(NOT, in_turn(PUT, {**change, "status": "not found"}))
+            self.gives(OK, in_turn({**change, "status": "not found"}, PUT))
+        self.refuses(2, "found no key", in_turn(PUT, op("delete", output=False)))
+        self.gives(OK, in_turn(op("delete", output=0), PUT, op("delete", output=1)))
+
+
+class Outcomes(Case):
+    def test_an_unclear_outcome_passes_unless_it_decides(self) -> None:
+        outcomes: list[Record] = [{"error": "not the leader"}, {"status": "error"},
+                                  {"valid": False}]
+        for outcome in outcomes:
+            second = op("put", value=2, **outcome)
+            self.refuses(2, '"status"', in_turn(PUT, second, op("get", output=2)))
+            self.gives(OK, in_turn(PUT, second, PUT, op("get", output=1)))
+            self.gives(NOT, in_turn(PUT, second, op("get", output=3)))
+        self.gives(OK, in_turn(op("put", value=2, valid=True, status="ok"), op("get", output=2)))
+        self.refuses(2, "is empty", in_turn(PUT, op("put", value=2, status=""), op("get", output=1)))
+        self.refuses(2, "of the type ok", pair("write", 1, error="disk full") + read(1))
+
+    def test_a_failed_read_may_have_seen_something(self) -> None:
+        outcomes: list[Record] = [{"ok": False}, {"error": "key 'x' does not exist"}]
+        for outcome in outcomes:
+            self.refuses(2, "depends", in_turn(PUT, op("get", **outcome)))
+            self.gives(OK, in_turn(op("get", **outcome), PUT))
+        self.refuses(2, "depends", in_turn(PUT, op("get", output=7, error="no error")))
+        self.gives(OK, in_turn(PUT, op("get", error="EOF")))
+        self.refuses(4, "depends", WRITE + read(None, type="fail", error="not-found"))
+
+    def test_a_result_needs_a_time_of_return(self) -> None:
+        never = {"return": None}
+        self.refuses(2, "no time of return", in_turn(PUT, op("get", output=7, **never)))
+        self.gives(OK, in_turn(PUT, op("get", output=1, **never)))
+        self.refuses(1, "no time of return",
+                     in_turn({**PUT, "status": "ok", **never}, op("get", output=None)))
+
+    def test_a_reading_that_cannot_be_searched_is_unknown(self) -> None:
+        # The search tries all sums of even numbers for an odd one.
+        adds = [op("add", value=2**i, call=1, **{"return": 9}) for i in range(1, 50)]
+        odd = op("read", output=7, error="EOF", call=1, **{"return": 9})
+        self.gives(UNKNOWN, [*adds, odd], "--model", "counter", "--memory", "1MB")
+
+
+class Times(Case):
+    def test_joined_logs_do_not_pass_by_their_lines(self) -> None:
+        logs = read(None, 1) + WRITE
+        for name in ("time", "ts", "time_ns", "at"):
+            self.refuses(3, "sorted by time", timed(logs, 30, 40, 10, 20, name=name))
+        self.refuses(3, "sorted by time", timed(logs, 0.3, 0.4, 0.1, 0.2))
+        self.refuses(3, "sorted by time", timed(logs, *(f"2030-01-01T10:00:0{i}Z" for i in "3412")))
+        self.refuses(4, "have no time", timed(logs, 30, 40, None, 20))
+
+    def test_joined_logs_do_not_fail_by_their_lines(self) -> None:
+        self.refuses(3, "sorted by time", timed(read(1, 1) + WRITE, 30, 40, 10, 20))
+
+    def test_a_verdict_of_both_orders_stands(self) -> None:
+        self.gives(OK, timed(WRITE + read(1, 1), 10, 31, 30, 40))
+        self.gives(NOT, timed(WRITE + read(2, 1), 30, 40, 10, 20))
+
+    def test_each_key_has_its_own_order(self) -> None:
+        events = [{**event, "key": key} for key in "ab" for event in WRITE + read(1)]
+        self.gives(OK, timed(events, 5, 6, 7, 8, 1, 2, 3, 4))
+
+    def test_times_have_one_unit(self) -> None:
+        self.refuses(1, "one unit", [op("put", value=1, start_ms=1, end_ns=2_000_000)])
+
+    def test_the_verdict_is_that_of_the_lines_and_of_the_times(self) -> None:
+        draw = random.Random(1)
+        codes = set()
+        for _ in range(60):
+            events: list[Record] = []
+            for process in range(3):
+                steps = draw.choice((read(draw.choice((None, 1, 1)), process),
+                                     pair("write", 1, process)))
+                events += timed(steps, *sorted(draw.sample(range(process, 30, 3), 2)))
+            by_time = sorted(events, key=lambda event: event["time"])
+            verdicts = {check([{**event, "time": 0} for event in order])[0]
+                        for order in (events, by_time)}
+            code = verdicts.pop() if len(verdicts) == 1 else BAD
+            self.gives(code, events)
+            codes.add(code)
+        self.assertEqual(codes, {OK, NOT, BAD})
+
+
+class Skipping(Case):
+    def test_an_operation_is_no_phase_marker(self) -> None:
+        records: list[Record] = [
+            op("get", output=7), {"client": 1, "output": 7}, {"Input": {"Op": "get"}, "Output": 7},
+            {"event": read(7)[1]}]
+        for record in records:
+            self.refuses(2, "this operation has no", [*in_turn(PUT), record])
+        self.gives(OK, [{"seed": 1, "start": 0}, *in_turn(PUT), {"phase": "read", "worker": 1}])
+        self.gives(OK, in_turn({**PUT, "type": "info"}, op("get", output=1)))
+
+    def test_a_client_is_no_nemesis(self) -> None:
+        for process in (None, ":reader"):
+            self.refuses(3, "is not a client", WRITE + read(7, process))
+        self.gives(OK, WRITE + pair("kill", "n1", ":chaos") + pair("write", 2, "nemesis"))
+
+    def test_columns_lose_nothing(self) -> None:
+        write = "0 :invoke :write 1\n0 :ok :write 1\n"
+        self.refuses(4, "follows the value", write + "0 :invoke :read nil\n0 :ok :read 1 000\n")
+        self.refuses(1, "follows the value", "0 :invoke :write a b\n")
+        self.refuses(4, "contains an operation",
+                     "INFO jepsen.core - Running\n" + write + json.dumps(read(7)[0]))
