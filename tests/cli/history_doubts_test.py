@@ -111,10 +111,13 @@ class Values(Case):
         self.refuses(2, "twice", in_turn(op("add", value=1), op("read", output=[1, 1])),
                      "--model", "set")
 
-    def test_no_object_is_split_by_its_keys(self) -> None:
+    def test_no_objects_are_split_or_merged(self) -> None:
         self.refuses(2, "has no key", in_turn(op("put", key="x", value=1), op("get", output=None)))
         self.refuses(2, "may be one",
                      in_turn(op("put", key=1, value=1), op("get", key="1", output=None)))
+        first = op("put", key="x", table="a", value=1)
+        self.refuses(2, "another object", in_turn(first, op("get", key="x", table="b", output=1)))
+        self.gives(OK, in_turn(first, op("get", key="y", table="b", output=None)))
         unanswered = pair("read", ["a", None], type="info")
         self.refuses(3, "[key value]", unanswered + WRITE)
 
@@ -206,6 +209,8 @@ class Times(Case):
             self.refuses(3, "sorted by time", timed(logs, 30, 40, 10, 20, name=name))
         self.refuses(3, "sorted by time", timed(logs, 0.3, 0.4, 0.1, 0.2))
         self.refuses(3, "sorted by time", timed(logs, *(f"2030-01-01T10:00:0{i}Z" for i in "3412")))
+        self.refuses(3, "seems to be before", timed(logs, *(f"10:00:0{i}.5" for i in "3412")))
+        self.gives(OK, timed(logs, *(f"10:00:0{i}.5" for i in "1234")))
         self.refuses(4, "have no time", timed(logs, 30, 40, None, 20))
 
     def test_joined_logs_do_not_fail_by_their_lines(self) -> None:
@@ -246,7 +251,7 @@ class Skipping(Case):
             op("get", output=7), {"client": 1, "output": 7}, {"Input": {"Op": "get"}, "Output": 7},
             {"event": read(7)[1]}]
         for record in records:
-            self.refuses(2, "this operation has no", [*in_turn(PUT), record])
+            self.refuses(2, "2:1: this", [*in_turn(PUT), record])
         self.gives(OK, [{"seed": 1, "start": 0}, *in_turn(PUT), {"phase": "read", "worker": 1}])
         self.gives(OK, in_turn({**PUT, "type": "info"}, op("get", output=1)))
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <tuple>
+#include <utility>
 
 #include "check/dialect.h"
 #include "check/reading.h"
@@ -227,9 +228,18 @@ class CallReader {
   void noteTime(Fields& fields, Role ownTime) {
     const Field* const field = fields.has(ownTime) ? fields.find(ownTime) : fields.find(Role::Time);
     const std::optional<Timestamp> time = field ? timestampOf(*field->value) : std::nullopt;
+    if (field && !time) lookAtForeignTime(*field->value);
     if (!time && calls_.times.empty()) return;
     calls_.times.resize(events_, std::numeric_limits<Timestamp>::quiet_NaN());
     if (time) calls_.times.back() = *time;
+  }
+
+  // Most notations of a time rise as texts do.
+  void lookAtForeignTime(const Form& time) {
+    if (time.text.empty() || std::exchange(foreignTime_, time.text) <= time.text) return;
+    calls_.doubts.add(Doubt::Kind::Open, time.at,
+                      "its time seems to be before that of the line above: expected a number or "
+                      "such as 2030-01-31T14:05:00Z, or no times");
   }
 
   void called(Caller& caller, const Form& record, const Request& request) {
@@ -401,8 +411,9 @@ class CallReader {
 
   // A read may have its response in the field for written values, which then is no argument.
   static void findValueRead(Call& call, const Request& request, Reply& reply) {
-    const bool isUnset = request.value && isZero(request.value) &&
-                         (request.value->kind == Form::Kind::String || (request.isApart && !reply.value));
+    const bool isUnset =
+        request.value && isZero(request.value) &&
+        (request.value->kind == Form::Kind::String || (request.isApart && !reply.value));
     if (!reply.value && !isUnset) reply.value = request.value;
     if (reply.value == request.value || isUnset) call.argument = linear::untold;
   }
@@ -434,7 +445,8 @@ class CallReader {
   bool pairsById_ = false;
   Dialect dialect_{calls_.doubts};
   const Form firstClient_ = {.kind = Form::Kind::Number, .text = "0"};
-  std::string_view unit_ = {};  // of the times, if their fields tell it
+  std::string foreignTime_ = {};  // the latest one that is no number and no date
+  std::string_view unit_ = {};    // of the times, if their fields tell it
 };
 
 }  // namespace

@@ -83,6 +83,11 @@ bool mayBeAddress(const Field& field) {
   return name == "from" || name == "to";
 }
 
+bool hasCondition(Fields& fields) {
+  const Field* const expected = fields.find(Role::Expected);
+  return expected && !isZero(expected->value) && !mayBeAddress(*expected);
+}
+
 }  // namespace
 
 Request Dialect::requestOf(Fields& record) {
@@ -111,12 +116,9 @@ Request Dialect::requestOf(Fields& record) {
   out.key = read(Role::Key);
   out.value = read(Role::Value);
   out.expected = read(Role::Expected);
-  for (Fields* const fields : {&input, &record}) {
-    doubtRivals(*fields, Role::Key);
-    doubtRivals(*fields, Role::Value);
-    const Field* const expected = fields->find(Role::Expected);
-    if (expected && !isZero(expected->value) && !mayBeAddress(*expected)) out.hasCondition = true;
-  }
+  out.hasCondition = hasCondition(input) || hasCondition(record);
+  if (out.isApart) doubtArguments(input, out.key);
+  doubtArguments(record, out.key);
   out.version = input.read(Role::Version);
   if (!out.value && !out.isApart) out.value = given;
   if (out.function && out.function->kind == Kind::Number) {
@@ -131,6 +133,23 @@ Request Dialect::requestOf(Fields& record) {
   return out;
 }
 
+void Dialect::doubtArguments(Fields& fields, const Form* key) {
+  doubtRivals(fields, Role::Key);
+  doubtRivals(fields, Role::Value);
+  for (const Field& field : fields.all) {
+    if (field.role != Role::Scope) continue;
+    const auto idOf = [&](const Form* form) {
+      return form ? valueOf(*form, scopeValues_) : linear::nil;
+    };
+    const linear::ValueId scope = idOf(field.value);
+    if (scopes_.try_emplace({idOf(field.name), idOf(key)}, scope).first->second == scope) continue;
+    doubts_.add(Doubt::Kind::Open, field.name->at,
+                std::format("{} may name another object than above: expected the whole name as "
+                            "\"key\", or no such field",
+                            text::quoted(field.name->text)));
+  }
+}
+
 // Only one field of a role counts, so the others must agree with it.
 void Dialect::doubtRivals(Fields& fields, Role role) {
   const Field* const first = fields.find(role);
@@ -139,10 +158,10 @@ void Dialect::doubtRivals(Fields& fields, Role role) {
         areEqual(*field.value, *first->value)) {
       continue;
     }
-    doubts_.add(Doubt::Kind::Open, field.name->at,
-                std::format("{} and {} differ, and each may be {}: expected only one of them",
-                            text::quoted(first->name->text), text::quoted(field.name->text),
-                            nameOf(role)));
+    doubts_.add(
+        Doubt::Kind::Open, field.name->at,
+        std::format("{} and {} differ, and each may be {}: expected only one of them",
+                    text::quoted(first->name->text), text::quoted(field.name->text), nameOf(role)));
   }
 }
 
@@ -263,9 +282,11 @@ void Dialect::setEnding(Reply& reply, const Ended& ended, Function function) {
 
 // Without a return, "ok": false and empty values only say that no answer came.
 void Dialect::setUnreturned(Reply& reply, const Ended& ended, Function function, Position at) {
-  const bool hasFailed = ended.ending == Ending::Failed && (!ended.guess || ended.guess->role == Role::Error);
+  const bool hasFailed =
+      ended.ending == Ending::Failed && (!ended.guess || ended.guess->role == Role::Error);
   reply.ending = hasFailed ? Ending::Failed : Ending::Unknown;
-  const bool hasValue = ended.ending == Ending::Done && isQuestion(function) && !isZero(reply.value);
+  const bool hasValue =
+      ended.ending == Ending::Done && isQuestion(function) && !isZero(reply.value);
   if (!ended.success.isStated && !hasValue) return;
   const std::uint32_t doubt =
       doubts_.add(Doubt::Kind::Accuses, at,
@@ -411,7 +432,8 @@ void Dialect::noteUnread(const Field& field, Reply& reply, Function function) {
                "the outcome as \"status\": ok, fail or unknown; rename or remove this field",
                text::quoted(field.name->text));
   }
-  if (field.value->kind == Kind::Boolean && reply.ending == Ending::Done && !reply.success.isStated) {
+  if (field.value->kind == Kind::Boolean && reply.ending == Ending::Done &&
+      !reply.success.isStated) {
     doubt(reply, field, function == Function::CompareAndSet ? Ending::Mismatch : Ending::Failed,
           std::format("is {}, which may mean a failure: expected \"status\": ok, fail or unknown "
                       "beside it",

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "check/fields.h"
@@ -69,6 +70,7 @@ class Dialect {
   void setUnreturned(Reply& reply, const Ended& ended, linear::Function function, Position at);
   void lookAtFound(Reply& reply, const Form* found, linear::Function function);
   void noteUnread(const Field& field, Reply& reply, linear::Function function);
+  void doubtArguments(Fields& fields, const Form* key);
   void doubtRivals(Fields& fields, Role role);
   // Notes that the field may give the reply another ending.
   void doubt(Reply& reply, const Field& field, Ending other, std::string_view sentence);
@@ -76,6 +78,9 @@ class Dialect {
   Doubts& doubts_;
   std::map<std::string, Role> names_ = {};  // that were read and are not the manual's first choice
   std::set<std::string> unread_ = {};
+  linear::Values scopeValues_ = {};
+  // The first value of a field that may name an object, by the field's name and the key.
+  std::map<std::pair<linear::ValueId, linear::ValueId>, linear::ValueId> scopes_ = {};
   bool numbersFunctions_ = false;
   bool writesMaps_ = false;
   bool outputIsOutcome_ = false;

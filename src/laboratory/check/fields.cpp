@@ -16,6 +16,8 @@ constexpr std::pair<Role, std::string_view> usualNames[] = {
     {Role::Id, "id"},
     {Role::Function, "f op operation optype opkind function func method kind action"},
     {Role::Key, "key k"},
+    {Role::Scope,
+     "register reg object obj keyname keyid path bucket table namespace db database queue topic"},
     {Role::Value, "value val newvalue new inputvalue inputval arg to"},
     {Role::Expected, "expected expectedvalue expectedval expect old oldvalue comparevalue from"},
     {Role::Version, "version"},

@@ -20,6 +20,7 @@ enum class Role : std::uint8_t {
   Time,
   Function,
   Key,
+  Scope,  // may name an object, too
   Value,
   Expected,  // by a compare-and-set
   Version,

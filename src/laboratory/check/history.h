@@ -64,7 +64,9 @@ struct History {
   // "read→1"; each value shortened to about `most` characters.
   std::string labelOf(const linear::Operation& operation, std::uint32_t most) const;
   // Its approximate memory.
-  std::uint64_t bytes() const { return values.bytes() + doubts.bytes() + linear::bytesOf(operations, told); }
+  std::uint64_t bytes() const {
+    return values.bytes() + doubts.bytes() + linear::bytesOf(operations, told);
+  }
 };
 
 struct HistoryRead {

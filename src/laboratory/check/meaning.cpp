@@ -100,8 +100,8 @@ class Interpreter {
   }
 
   void badAnswer(const Call& call, std::string_view expected) {
-    mistakes_.add({call.endLine, 1}, "{} is answered with {}: expected {}",
-                  call.told.function, values_.tell(call.result), expected);
+    mistakes_.add({call.endLine, 1}, "{} is answered with {}: expected {}", call.told.function,
+                  values_.tell(call.result), expected);
   }
 
   // Whether all values of the call may have the form [key value].
@@ -131,11 +131,11 @@ class Interpreter {
       if (other != calls_.all.end()) {
         // A register of lists explains such a cas, but no such read.
         if (!isQuestion(asks->function)) return;
-        out_.doubts.add(Doubt::Kind::Open, other->at,
-                        std::format("line {} calls {} with {}, as if that were [key value], but "
-                                    "this call does not: expected that form in all calls or in none",
-                                    asks->told.callLine, asks->told.function,
-                                    values_.tell(asks->argument)));
+        out_.doubts.add(
+            Doubt::Kind::Open, other->at,
+            std::format("line {} calls {} with {}, as if that were [key value], but "
+                        "this call does not: expected that form in all calls or in none",
+                        asks->told.callLine, asks->told.function, values_.tell(asks->argument)));
         return;
       }
     }
@@ -249,7 +249,8 @@ class Interpreter {
     if (ending == Ending::Unknown) return Outcome::Unknown;
     const bool compares = call.function == Function::CompareAndSet;
     if (ending == Ending::Failed) {
-      const bool isCompared = compares && options_.failedCasCompared && call.response != linear::never;
+      const bool isCompared =
+          compares && options_.failedCasCompared && call.response != linear::never;
       return isCompared ? Outcome::Mismatch : Outcome::NotDone;
     }
     const bool looks = isQuestion(call.function) || call.function == Function::Delete || compares;
@@ -286,7 +287,8 @@ class Interpreter {
     if (!calls_.conditional) operation.version = untold;
     operation.argument = nil;
     operation.result = untold;
-    if (call.ending == Ending::Absent && call.outcome == Outcome::Ok && !isQuestion(call.function)) {
+    if (call.ending == Ending::Absent && call.outcome == Outcome::Ok &&
+        !isQuestion(call.function)) {
       // A change that finds no key is a read of nothing.
       operation.function = Function::Read;
       operation.result = nil;

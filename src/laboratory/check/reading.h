@@ -133,7 +133,7 @@ struct Calls {
   Doubts doubts = {};
   std::vector<OtherEnding> others = {};
   std::vector<Timestamp> times = {};  // of the events, if any line has one; NaN: none
-  bool tooLarge = false;  // for HistoryOptions::bytes: calls are missing
+  bool tooLarge = false;              // for HistoryOptions::bytes: calls are missing
 };
 
 // Reads all calls of a file, or reports its mistakes.

@@ -296,8 +296,8 @@ int report(const Options& options) {
   const Style style = options.style();
   const std::string gaps = gapsText(all);
   const std::string missing = gaps.empty() ? "" : "missing: seeds " + gaps + "\n";
-  const std::string text = totals(all) + "\n" + missing + coverageText(all.coverage) + "\n" +
-                           findsText(all, style);
+  const std::string text =
+      totals(all) + "\n" + missing + coverageText(all.coverage) + "\n" + findsText(all, style);
   print(options.ascii ? inAscii(text) : text);
   print(conclusionText(all, style));
   const int code = exitCodeOf(all);
