@@ -94,7 +94,8 @@ class Values(Case):
         self.refuses(1, "does not judge", in_turn(op("add", value=2, output=False)),
                      "--model", "set")
         self.refuses(1, "does not judge", in_turn(op("append", value="a", output=[1, "b"])))
-        self.refuses(1, "other values", in_turn(op("txn", value=[["w", 1, 1]], output=[["w", 1, 2]])),
+        self.refuses(1, "other values",
+                     in_turn(op("txn", value=[["w", 1, 1]], output=[["w", 1, 2]])),
                      "--model", "multi-register")
         first = op("put", value="a")
         self.gives(OK, in_turn(first, op("append", value="b", output="ab")))
@@ -176,7 +177,8 @@ class Outcomes(Case):
             self.gives(OK, in_turn(PUT, second, PUT, op("get", output=1)))
             self.gives(NOT, in_turn(PUT, second, op("get", output=3)))
         self.gives(OK, in_turn(op("put", value=2, valid=True, status="ok"), op("get", output=2)))
-        self.refuses(2, "is empty", in_turn(PUT, op("put", value=2, status=""), op("get", output=1)))
+        self.refuses(2, "is empty",
+                     in_turn(PUT, op("put", value=2, status=""), op("get", output=1)))
         self.refuses(2, "of the type ok", pair("write", 1, error="disk full") + read(1))
 
     def test_a_failed_read_may_have_seen_something(self) -> None:
