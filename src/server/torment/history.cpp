@@ -143,13 +143,15 @@ CheckResult History::check(const linear::Limits& limits) const {
 std::string History::lineOf(std::size_t number, const char* type, bool isCall) const {
   const Entry& entry = entries_[number];
   const Duration time = isCall ? entry.calledAt : entry.answeredAt;
-  const Json line = {{"process", entry.request.client},
-                     {"op_id", number},
-                     {"type", type},
-                     {"f", jepsenName(entry.request.function)},
-                     {"key", name_},
-                     {"value", jsonOfRequest(entry.request, kind_, isCall)},
-                     {"at", std::round(std::chrono::duration<double>(time).count() * 1e4) / 1e4}};
+  Json line = {{"process", entry.request.client},
+               {"op_id", number},
+               {"type", type},
+               {"f", jepsenName(entry.request.function)},
+               {"key", name_},
+               {"value", jsonOfRequest(entry.request, kind_, isCall)},
+               {"at", std::round(std::chrono::duration<double>(time).count() * 1e4) / 1e4}};
+  // Without this, `raftlab check` learns nothing from a failed compare-and-set.
+  if (!isCall && entry.outcome == Outcome::Mismatch) line["error"] = "mismatch";
   return serve::toUtf8Json(line) + "\n";
 }
 

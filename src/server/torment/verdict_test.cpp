@@ -65,6 +65,15 @@ TEST(TormentHistory, AConditionalWriteMustCompare) {
   EXPECT_FALSE(Story().writes("c").does(function, aToB, Outcome::Ok).holds());
 }
 
+TEST(TormentHistory, TheFileSaysThatAFailedConditionalWriteHasCompared) {
+  const auto linesAfter = [](Outcome outcome) {
+    const std::vector<Access> aToB = {{false, "k", "a"}, {true, "k", "b"}};
+    return Story().does(Function::CompareAndSet, aToB, outcome).history.jsonLines();
+  };
+  EXPECT_THAT(linesAfter(Outcome::Mismatch), HasSubstr(R"("error":"mismatch")"));
+  EXPECT_FALSE(linesAfter(Outcome::Ok).contains("error"));
+}
+
 TEST(TormentHistory, AnIncrementCountsOnce) {
   const auto counter = [] { return Story(ObjectKind::Counter).reads({}).adds(Outcome::Ok); };
   EXPECT_TRUE(counter().reads("1").holds());
