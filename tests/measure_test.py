@@ -85,6 +85,15 @@ measure: {backwards: {from: B crashes, until: A crashes}}
                 ("other.csv", "time;value\n1;2\n", "other.csv:1:1: is no CSV file of")):
             self.refused(measure(path, "--compare", self.file(name, text)), wrong)
 
+    def test_a_comparison_with_nothing_fails(self):
+        path = self.file("m.yaml", MEASURE)
+        other = self.file("other.csv", "measure,seed,at,result,value,unit\n"
+                          "a,1,0,ended,1,ms\nb,1,0,ended,1,ms\n")
+        done = measure(path, "--seeds", "1..2", "--compare", other)
+        self.assertEqual(done.returncode, 2)
+        self.assertIn("--compare: nothing is compared", done.stderr)
+        self.assertIn("downtime", done.stdout)
+
     def test_a_name_like_a_formula_stays_text_and_is_read_back(self):
         path = self.file("m.yaml", 'until: 1 s\nmeasure: {"=1+1": {count: messages}}\n')
         table = self.folder / "m.csv"

@@ -68,7 +68,7 @@ std::optional<std::vector<measure::Curve>> readCurves(const std::vector<std::str
 
 // A line for each curve that `others` have, too: how far the two are apart.
 std::string distancesText(const std::vector<measure::Curve>& curves,
-                          const std::vector<measure::Curve>& others, const std::string& file) {
+                          const std::vector<measure::Curve>& others) {
   std::unordered_map<std::string_view, const measure::Curve*> byName;
   for (const measure::Curve& other : others) byName[other.name] = &other;
   if (curves.size() == 1 && others.size() == 1) byName[curves[0].name] = &others[0];
@@ -81,10 +81,6 @@ std::string distancesText(const std::vector<measure::Curve>& curves,
     const measure::Distance distance = measure::distance(one, two);
     out += std::format("{}: the shares differ by up to {:.1f} %, at {} {}\n", printable(each.name),
                        100 * distance.share, measure::numberText(distance.at), each.unit);
-  }
-  if (!others.empty() && out.empty()) {
-    return std::format("{} has no curve with the name and the unit of one of these\n",
-                       printable(file));
   }
   return out;
 }
@@ -101,7 +97,7 @@ std::vector<measure::Curve> together(std::vector<measure::Curve> curves,
 }
 
 // Prints the table and the plot, or JSON, and writes the files. `others` come from the file of
-// --compare. Returns whether all is written.
+// --compare. Returns whether something is compared with them, and all is written.
 bool show(const std::vector<measure::Curve>& curves, const std::vector<measure::Curve>& others,
           const std::string& title, const Options& options) {
   std::vector<measure::Curve> both;
@@ -109,6 +105,7 @@ bool show(const std::vector<measure::Curve>& curves, const std::vector<measure::
   const std::vector<measure::Curve>& all = others.empty() ? curves : both;
   const std::vector<measure::Chart> charts =
       options.overTime ? measure::courseOf(all, *options.overTime) : measure::sharesOf(all);
+  const std::string distances = distancesText(curves, others);
   if (options.json) {
     print(measure::jsonOf(curves));
   } else {
@@ -126,13 +123,17 @@ bool show(const std::vector<measure::Curve>& curves, const std::vector<measure::
     for (const measure::Chart& each : charts) {
       out += "\n" + measure::plotOf(each, options.width, options.ascii);
     }
-    out += std::format("\n{}seeds {}\n", distancesText(curves, others, options.compare),
-                       textOf(std::move(seeds)));
+    out += std::format("\n{}seeds {}\n", distances, textOf(std::move(seeds)));
     print(options.ascii ? inAscii(out) : out);
   }
   bool good = options.csv.empty() || writeFile(options.csv, measure::csvOf(curves));
   if (!options.svg.empty()) good = writeFile(options.svg, measure::svgOf(charts, title)) && good;
-  return good;
+  if (others.empty() || !distances.empty()) return good;
+  refuse(
+      "--compare: nothing is compared: expected a curve in {} with samples, and with the name and "
+      "the unit of one of these",
+      printable(options.compare));
+  return false;
 }
 
 class Measuring {
@@ -159,12 +160,13 @@ class Measuring {
       addCurves(each, std::move(samples.curves), curves);
     }
     if (curves.empty()) return exitInterrupted;
-    if (!show(curves, others, loaded_.scenario.title, options_)) return exitBadInput;
+    const bool isShown = show(curves, others, loaded_.scenario.title, options_);
     printError(failed);
     if (done_ < all) {
       printError(std::format("interrupted after {} of {} runs\n", done_, all));
       return exitInterrupted;
     }
+    if (!isShown) return exitBadInput;
     return failed.empty() ? exitHolds : exitFails;
   }
 
