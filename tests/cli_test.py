@@ -180,8 +180,8 @@ class Why(Cli):
 
     def test_a_question_is_answered_with_what_is_so(self):
         path = self.file("my.yaml", FAILS)
-        for time, head in (("5ms", "At 5 ms, A is not leader:"), ("1s", "At 1 s, A is leader:")):
-            done = run("why", path, "--at", time, "Why is A not leader?")
+        for at, head in (("5ms", "At 5 ms, A is not leader:"), ("1s", "At 1 s, A is leader:")):
+            done = run("why", path, "--at", at, "Why is A not leader?")
             self.assertEqual(done.stdout.splitlines()[:2], [
                 'Understood as: Does "A is not leader" hold at this moment, and why?', head])
 

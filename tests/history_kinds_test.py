@@ -100,7 +100,6 @@ class Reads(Kinds):
         self.gives(BAD, events((0, "call", "append", "1")), "--initial", "1",
                    says=["--model log begins empty: leave out --initial"])
 
-
     def test_of_what_strings_were_appended_to_tell_a_store(self):
         text = events((0, "call", "append", '"a"'), (0, "call", "append", '"b"'))
         self.gives(OK, text + events((1, "call", "read", '"ab"')), says=["key-value store: 3"])

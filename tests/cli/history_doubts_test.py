@@ -61,7 +61,7 @@ class Case(unittest.TestCase):
 
 
 class Values(Case):
-    def test_a_read_without_its_value_never_passes(self) -> None:
+    def test_a_read_without_its_value_hides_nothing(self) -> None:
         silent = [{"process": 0, "type": kind, "f": "read"} for kind in ("invoke", "ok")]
         for flags in ((), ("-q",), ("--json",)):
             self.refuses(4, "omitempty", WRITE + silent, *flags)
@@ -75,6 +75,32 @@ class Values(Case):
         self.gives(OK, in_turn(op("txn", value=[["w", "x", 1]])), "--model", "multi-register")
         self.gives(OK, in_turn(op("get", found=False), PUT))
         self.gives(NOT, WRITE + silent + read(2))
+
+    def test_a_read_of_a_missing_key_may_omit_its_value(self) -> None:
+        seen = op("get", output=1)
+        self.gives(OK, in_turn(op("get"), PUT, seen))
+        self.gives(OK, in_turn(op("read"), op("add", value=1), op("read", output=1)),
+                   "--model", "counter")
+        self.refuses(3, "omitempty", in_turn(PUT, seen, op("get")))
+        self.refuses(1, "omitempty", in_turn(op("get"), op("put", value=0), PUT, seen))
+        self.refuses(1, "omitempty", in_turn(op("get", found=True), PUT, seen))
+        self.refuses(1, "omitempty", in_turn(op("get", seen=7), PUT))
+
+    def test_a_key_that_is_found_has_a_value(self) -> None:
+        for empty in (None, ""):
+            found = op("get", output=empty, found=True)
+            self.refuses(1, "finds the key", in_turn(found))
+            self.gives(OK, in_turn(op("put", value=empty), found))
+
+    def test_a_result_that_go_left_unset_says_nothing(self) -> None:
+        self.gives(OK, [WRITE[0], {**WRITE[1], "value": 0}] + read(1))
+        self.gives(OK, in_turn(PUT, op("cas", old=1, new=2, output=0, swapped=True)))
+        self.refuses(2, "does not judge", in_turn(PUT, op("cas", old=1, new=2, output=0)))
+
+    def test_an_append_may_return_the_old_value(self) -> None:
+        first = op("put", value="a")
+        self.gives(OK, in_turn(first, op("append", value="b", output="a")))
+        self.refuses(2, "depends", in_turn(first, op("append", value="b", output="x")))
 
     def test_a_write_without_its_value_passes_if_nobody_can_have_seen_it(self) -> None:
         self.refuses(2, "omitempty", in_turn(PUT, op("put"), op("get", output=None)))
@@ -153,6 +179,37 @@ class Comparisons(Case):
         self.gives(OK, in_turn(PUT, op("cas", old=1, new=2, status="fail")))
         self.gives(OK, WRITE + pair("cas", [1, 2], type="fail"))
 
+    def test_a_failed_event_may_tell_a_mismatch(self) -> None:
+        outcomes: list[Record] = [
+            {"error": "value mismatch"}, {"error": ["precondition-failed", "it is 7"]},
+            {"status": "mismatch"}, {"result": "mismatch"}, {"status": 412}, {"value": False}]
+        for outcome, old in itertools.product(outcomes, (1, 3)):
+            call = pair("cas", [old, 2])[0]
+            code, words = check(WRITE + [call, {**call, "type": "fail", **outcome}])
+            self.assertIn(code, (NOT, BAD) if old == 1 else (OK,), words)
+
+    def test_a_success_may_have_changed_nothing(self) -> None:
+        self.refuses(4, "nothing changed", WRITE + pair("cas", [1, 2], updated=False))
+        self.refuses(2, "nothing changed",
+                     in_turn(PUT, op("cas", old=1, new=2, status="ok", updated=False)))
+        self.refuses(2, "nothing changed", in_turn(PUT, op("delete", status="ok", deleted=False)))
+        self.refuses(4, "found no key",
+                     in_turn(PUT, op("delete", found=True), PUT, op("delete", found=False)))
+        self.refuses(2, "found no key", in_turn(PUT, op("delete", found=False)))
+        self.gives(OK, in_turn(PUT, op("delete", found=False), op("get", found=False)))
+
+    def test_a_mismatch_may_show_the_value_that_it_found(self) -> None:
+        def shows(value: int) -> list[Record]:
+            return in_turn(PUT, op("cas", old=3, new=2, swapped=False, output=value))
+        self.refuses(2, "the value that it found", shows(7))
+        for value in (0, 1, 2):
+            self.gives(OK, shows(value))
+
+    def test_an_omitted_found_may_be_false(self) -> None:
+        zero = op("get", output=0)
+        self.refuses(3, "omitempty", in_turn(op("put", value=0), {**zero, "found": True}, zero))
+        self.gives(OK, in_turn(op("get", output=""), PUT, op("get", output=1, found=True)))
+
     def test_an_omitted_flag_may_be_false(self) -> None:
         first = op("cas", old=1, new=2, swapped=True)
         for old in (2, 3):
@@ -190,6 +247,27 @@ class Outcomes(Case):
         self.gives(OK, in_turn(PUT, op("get", error="EOF")))
         self.refuses(4, "depends", WRITE + read(None, type="fail", error="not-found"))
 
+    def test_a_missing_key_has_many_names(self) -> None:
+        for error in ("redis: nil", "KeyError: 'x'", "404"):
+            self.refuses(2, "depends", in_turn(PUT, op("get", error=error)))
+        outcomes: list[Record] = [{"error": "key does not exist"}, {"status": "not found"},
+                                  {"error": ["key-does-not-exist", "x"]}, {"found": False}]
+        for outcome in outcomes:
+            self.refuses(4, "depends", WRITE + read(None, type="fail", **outcome))
+            self.gives(OK, read(None, type="fail", **outcome) + WRITE)
+
+    def test_a_missing_leader_is_no_missing_key(self) -> None:
+        self.gives(OK, in_turn(PUT, op("get", status="fail", error="leader not found")))
+        self.gives(OK, WRITE + pair("cas", [1, 2], type="fail", error="term mismatch"))
+
+    def test_an_ok_event_may_have_the_status_of_an_error(self) -> None:
+        for status in (500, "error"):
+            self.refuses(2, "of the type ok", pair("write", 1, status=status) + read(1))
+        self.gives(OK, read(None, status=404) + pair("write", 1, status=200) + read(1))
+
+    def test_a_retry_is_no_outcome(self) -> None:
+        self.gives(OK, in_turn({**PUT, "retried": False}, op("get", output=1)))
+
     def test_a_result_needs_a_time_of_return(self) -> None:
         never = {"return": None}
         self.refuses(2, "no time of return", in_turn(PUT, op("get", output=7, **never)))
@@ -207,13 +285,31 @@ class Outcomes(Case):
 class Times(Case):
     def test_joined_logs_do_not_pass_by_their_lines(self) -> None:
         logs = read(None, 1) + WRITE
-        for name in ("time", "ts", "time_ns", "at"):
+        for name in ("time", "ts", "time_ns", "at", "wall_time", "@timestamp", "t_ns"):
             self.refuses(3, "sorted by time", timed(logs, 30, 40, 10, 20, name=name))
         self.refuses(3, "sorted by time", timed(logs, 0.3, 0.4, 0.1, 0.2))
         self.refuses(3, "sorted by time", timed(logs, *(f"2030-01-01T10:00:0{i}Z" for i in "3412")))
+        self.refuses(3, "sorted by time",
+                     timed(logs, *({"secs": 1, "nanos": i} for i in (3, 4, 1, 2))))
         self.refuses(3, "seems to be before", timed(logs, *(f"10:00:0{i}.5" for i in "3412")))
         self.gives(OK, timed(logs, *(f"10:00:0{i}.5" for i in "1234")))
-        self.refuses(4, "have no time", timed(logs, 30, 40, None, 20))
+        self.refuses(3, "have no time", timed(logs, 30, 40, None, 20))
+
+    def test_calls_or_responses_alone_may_have_times(self) -> None:
+        logs = read(None, 1) + WRITE
+        self.refuses(3, "have no time", timed(logs, 30, None, 10, None))
+        self.refuses(3, "have no time", timed(logs, None, 40, None, 20))
+        self.gives(OK, timed(logs, 10, None, 30, None))
+        self.gives(OK, timed(logs, None, 40, None, 20, name="elapsed_ms"))
+
+    def test_the_log_of_jepsen_has_times(self) -> None:
+        def log(*seconds: int) -> str:
+            lines = ("1 :invoke :read nil", "1 :ok :read nil", "0 :invoke :write 1",
+                     "0 :ok :write 1")
+            return "".join(f"INFO [2030-01-01 10:00:0{second},250] jepsen.util - {line}\n"
+                           for second, line in zip(seconds, lines))
+        self.refuses(3, "sorted by time", log(3, 4, 1, 2))
+        self.gives(OK, log(1, 2, 3, 4))
 
     def test_joined_logs_do_not_fail_by_their_lines(self) -> None:
         self.refuses(3, "sorted by time", timed(read(1, 1) + WRITE, 30, 40, 10, 20))

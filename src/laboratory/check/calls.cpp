@@ -33,6 +33,18 @@ std::string_view unitOf(const Field& time) {
   return {};
 }
 
+// Whether a field without a role is named like the reading of a clock: "wall_time", "t_ns".
+bool mayBeClock(const Field& field) {
+  if (field.role != Role::Other || isZero(field.value)) return false;
+  const std::string name = plainName(field.name->text);
+  const auto isPart = [&](std::string_view part) { return name.contains(part); };
+  constexpr std::string_view parts[] = {"time", "stamp",   "clock", "wall",   "mono",
+                                        "unix", "elapsed", "nano",  "micros", "millis"};
+  constexpr std::string_view names[] = {"now", "date", "ns", "us", "ms", "tns", "tus", "tms"};
+  return (std::ranges::any_of(parts, isPart) || std::ranges::contains(names, name)) &&
+         !isPart("timeout") && !isPart("deadline") && timestampOf(*field.value);
+}
+
 class CallReader {
  public:
   CallReader(Bytes& bytes, const HistoryOptions& options, MistakeList& mistakes)
@@ -224,9 +236,20 @@ class CallReader {
     if (events_ != event) noteTime(fields, type == EventType::Call ? Role::Call : Role::Return);
   }
 
+  const Field* timeIn(Fields& fields, Role ownTime) {
+    if (const Field* own = fields.find(ownTime)) return own;
+    if (const Field* time = fields.find(Role::Time)) return time;
+    // Only a call can name the clock, because a response may also have a duration.
+    for (const Field& field : fields.all) {
+      if (!clock_ && ownTime == Role::Call && mayBeClock(field)) clock_ = field.name->text;
+      if (field.name->text == clock_) return &field;
+    }
+    return nullptr;
+  }
+
   // Gives the latest event its time.
   void noteTime(Fields& fields, Role ownTime) {
-    const Field* const field = fields.has(ownTime) ? fields.find(ownTime) : fields.find(Role::Time);
+    const Field* const field = timeIn(fields, ownTime);
     const std::optional<Timestamp> time = field ? timestampOf(*field->value) : std::nullopt;
     if (field && !time) lookAtForeignTime(*field->value);
     if (!time && calls_.times.empty()) return;
@@ -445,8 +468,9 @@ class CallReader {
   bool pairsById_ = false;
   Dialect dialect_{calls_.doubts};
   const Form firstClient_ = {.kind = Form::Kind::Number, .text = "0"};
-  std::string foreignTime_ = {};  // the latest one that is no number and no date
-  std::string_view unit_ = {};    // of the times, if their fields tell it
+  std::optional<std::string> clock_ = {};  // the name of a field with times, if it has no role
+  std::string foreignTime_ = {};           // the latest one that is no number and no date
+  std::string_view unit_ = {};             // of the times, if their fields tell it
 };
 
 }  // namespace

@@ -84,6 +84,19 @@ bool containsOperation(std::string_view text) {
   return false;
 }
 
+// The time in a logger's own columns, such as 2030-01-31 14:05:00,250. Empty if they have none.
+std::string stampIn(std::string_view columns) {
+  constexpr std::string_view shape = "0000-00-00 00:00:00";
+  const auto stamp = std::ranges::search(columns, shape, [](char byte, char wanted) {
+    if (wanted == '0') return byte >= '0' && byte <= '9';
+    return byte == wanted || (wanted == ' ' && byte == 'T');
+  });
+  const std::string_view rest(stamp.begin(), columns.end());
+  std::string out(rest.substr(0, rest.find_first_not_of("0123456789.,", shape.size())));
+  std::ranges::replace(out, ',', '.');
+  return out;
+}
+
 // Whether another column follows in this line.
 bool hasMore(Bytes& bytes) {
   while (bytes.peek() == ' ' || bytes.peek() == '\t') bytes.take();
@@ -158,8 +171,15 @@ std::optional<Form> Columns::next(Bytes& bytes) {
     const std::string_view message = messageOf(line);
     std::optional<Form> operation;
     if (likenessOf(message) == Likeness::Operation) {
+      const Position at = bytes.at();
+      std::string stamp = stampIn(line.substr(0, line.size() - message.size()));
       for (std::size_t left = line.size() - message.size(); left > 0; --left) bytes.take();
       operation = readOperation(bytes);
+      if (!stamp.empty()) {
+        operation->items.push_back({.kind = Form::Kind::Keyword, .at = at, .text = "time"});
+        operation->items.push_back(
+            {.kind = Form::Kind::String, .at = at, .text = std::move(stamp)});
+      }
     } else if (!line.empty()) {
       lookAtOtherLine(bytes, message);
     }

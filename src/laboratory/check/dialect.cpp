@@ -77,11 +77,21 @@ bool isClearOutcome(const Field& field) {
   return field.role > Role::Status && field.value->kind == Kind::Boolean;
 }
 
+bool isError(Field& field, Function function) {
+  if (field.role == Role::Status) return isErrorStatus(*field.value);
+  Field* const alone = &field;
+  return field.role == Role::Error && endingOf({&alone, 1}, function).ending > Ending::Absent;
+}
+
 // "from" and "to" may also be the two ends of a connection.
 bool mayBeAddress(const Field& field) {
   const std::string name = plainName(field.name->text);
   return name == "from" || name == "to";
 }
+
+constexpr std::string_view mayTellFinding =
+    "may say what this failed operation found: expected \"status\": not found or mismatch (in an "
+    "event, the type ok with the value null, or \"error\": \"mismatch\"), or else no such field";
 
 bool hasCondition(Fields& fields) {
   const Field* const expected = fields.find(Role::Expected);
@@ -264,6 +274,9 @@ void Dialect::setEnding(Reply& reply, const Ended& ended, Function function) {
   if (!guess) return;
   const bool hasValue = isQuestion(function) && !isZero(reply.value);
   const Ending other = hasValue ? Ending::Done : ended.other;
+  if (ended.ending == Ending::Failed && guess->role == Role::Error) {
+    return doubt(reply, *guess, other, mayTellFinding);
+  }
   if (ended.ending == Ending::Failed) {
     return doubt(reply, *guess, other,
                  compares ? "does not say whether this cas failed or found another value: expected "
@@ -296,8 +309,9 @@ void Dialect::setUnreturned(Reply& reply, const Ended& ended, Function function,
 }
 
 void Dialect::lookAtFound(Reply& reply, const Form* found, Function function) {
-  if (!isQuestion(function) || !found || truthOf(*found) != false) return;
-  if (reply.ending != Ending::Done) return;
+  if (!found || reply.ending != Ending::Done) return;
+  reply.success.hasFound = truthOf(*found);
+  if (!isQuestion(function) || reply.success.hasFound != false) return;
   reply.ending = Ending::Absent;
   if (isZero(reply.value)) return;
   const std::uint32_t doubt =
@@ -381,11 +395,11 @@ Reply Dialect::replyOfOk(Fields& record, Function function) {
     for (Field& field : map->all) {
       if (isClearOutcome(field)) {
         fields.push_back(&field);
-      } else if (Field* const alone = &field;
-                 field.role == Role::Error &&
-                 endingOf({&alone, 1}, function).ending > Ending::Absent) {
+      } else if (isError(field, function)) {
         doubt(out, field, findingIn(*field.value),
               "is in an event of the type ok: expected the type fail or info, or no error");
+      } else {
+        lookAtDenial(out, field, function);
       }
     }
   }
@@ -397,30 +411,42 @@ Reply Dialect::replyOfOk(Fields& record, Function function) {
     out.ending = ended.ending;
     out.success = ended.success;
   }
-  lookAtFound(out, isQuestion(function) ? record.read(Role::Found) : nullptr, function);
+  lookAtFound(out, record.read(Role::Found), function);
   return out;
 }
 
 // To Jepsen, a failed operation tells nothing. Its other fields may still say what it found.
 Reply Dialect::replyOfFail(Fields& record, Function function) {
   Reply out{Ending::Failed, record.read(Role::Value)};
-  const Field* const error = record.find(Role::Error);
-  const Field* const swapped = record.find(Role::Swapped);
   const bool compares = function == Function::CompareAndSet;
-  constexpr std::string_view sentence =
-      "may say what this failed operation found: expected the type ok with the value null for a "
-      "missing key, \"error\": \"mismatch\" for another value, or else another error";
-  if (error && !isZero(error->value)) {
-    const std::optional<Ending> found = endingOfWord(*error->value);
-    if (compares && found == Ending::Mismatch) {
-      out.ending = Ending::Mismatch;
-    } else if (found == Ending::Absent) {
-      doubt(out, *error, Ending::Absent, sentence);
+  const Field* const error = record.find(Role::Error);
+  // Beside an error, Go writes false for each flag.
+  const bool flagsCount = !error || isZero(error->value);
+  for (const Field& field : record.all) {
+    const Role role = field.role;
+    const bool isFalse = flagsCount && truthOf(*field.value) == false;
+    const bool isResult =
+        (role == Role::Value || role == Role::Output) && field.value->kind == Kind::Boolean;
+    Ending found = Ending::Failed;
+    if (isFalse && compares && (role == Role::Swapped || isResult)) {
+      found = Ending::Mismatch;
+    } else if (isFalse && isQuestion(function) && role == Role::Found) {
+      found = Ending::Absent;
+    } else if (role == Role::Error || role == Role::Status || role == Role::Output) {
+      if (compares && endingOfWord(*field.value) == Ending::Mismatch) out.ending = Ending::Mismatch;
+      found = endingOfWord(*field.value).value_or(findingIn(*field.value));
     }
-  } else if (compares && swapped && truthOf(*swapped->value) == false) {
-    doubt(out, *swapped, Ending::Mismatch, sentence);
+    const bool isFinding = found == Ending::Absent || found == Ending::Mismatch;
+    if (isFinding && out.ending == Ending::Failed) doubt(out, field, found, mayTellFinding);
   }
   return out;
+}
+
+void Dialect::lookAtDenial(Reply& reply, const Field& field, Function function) {
+  if (reply.ending != Ending::Done || !deniesChange(field, function)) return;
+  doubt(
+      reply, field, findingOf(function),
+      "may say that nothing changed: expected \"status\": mismatch or not found, or no such field");
 }
 
 void Dialect::noteUnread(const Field& field, Reply& reply, Function function) {
@@ -432,8 +458,10 @@ void Dialect::noteUnread(const Field& field, Reply& reply, Function function) {
                "the outcome as \"status\": ok, fail or unknown; rename or remove this field",
                text::quoted(field.name->text));
   }
-  if (field.value->kind == Kind::Boolean && reply.ending == Ending::Done &&
-      !reply.success.isStated) {
+  if (deniesChange(field, function)) {
+    lookAtDenial(reply, field, function);
+  } else if (field.value->kind == Kind::Boolean && reply.ending == Ending::Done &&
+             !reply.success.isStated && !isDetail(field)) {
     doubt(reply, field, function == Function::CompareAndSet ? Ending::Mismatch : Ending::Failed,
           std::format("is {}, which may mean a failure: expected \"status\": ok, fail or unknown "
                       "beside it",

@@ -69,6 +69,7 @@ class Dialect {
   void setEnding(Reply& reply, const Ended& ended, linear::Function function);
   void setUnreturned(Reply& reply, const Ended& ended, linear::Function function, Position at);
   void lookAtFound(Reply& reply, const Form* found, linear::Function function);
+  void lookAtDenial(Reply& reply, const Field& field, linear::Function function);
   void noteUnread(const Field& field, Reply& reply, linear::Function function);
   void doubtArguments(Fields& fields, const Form* key);
   void doubtRivals(Fields& fields, Role role);

@@ -21,19 +21,28 @@ class GapFinder {
   GapFinder(History& history, const std::vector<Call>& calls) : history_(history), calls_(calls) {}
 
   void find() {
+    for (const Operation& operation : history_.operations) {
+      constexpr Function store[] = {Function::Write, Function::CompareAndSet, Function::Append};
+      if (std::ranges::contains(store, operation.function) && isZeroValue(operation.argument)) {
+        keysWithZero_.insert(operation.key);
+      }
+    }
     for (std::size_t i = 0; i < calls_.size(); ++i) {
       const Call& call = calls_[i];
       const Operation& operation = history_.operations[i];
       if (isQuestion(call.function) && call.ending == Ending::Unknown) continue;
       if (history_.keyed) lookAtKey(call);
       if (call.argument == untold) lookAtMissingValue(call, operation);
+      if (call.outcome == linear::Outcome::Mismatch) lookAtMismatch(call, operation);
       if (call.ending != Ending::Done) continue;
       if (isQuestion(call.function)) {
-        lookAtAnswer(call);
+        lookAtAnswer(call, operation);
       } else if (call.function == Function::Transact) {
         lookAtSteps(call, operation);
       } else if (saysMore(call, operation)) {
         doubtResult(call, operation);
+      } else if (call.function == Function::Delete && mayHaveMissed(call)) {
+        doubtDelete(call, operation);
       }
     }
   }
@@ -53,6 +62,16 @@ class GapFinder {
     if (value == untold || values_.isList(value) || values_.isSet(value)) return {};
     const std::string_view text = values_.text(value);
     return text.substr(!values_.isString(value) && text.starts_with(':') ? 1 : 0);
+  }
+
+  Form wordOf(ValueId value) const {
+    return {.kind = Form::Kind::String, .text = std::string(bareText(value))};
+  }
+
+  // Whether Go's omitempty leaves the value out.
+  bool isZeroValue(ValueId value) const {
+    return value == nil || isNo(value) || values_.isEmptyString(value) ||
+           (values_.isList(value) && values_.items(value).empty());
   }
 
   void lookAtKey(const Call& call) {
@@ -84,17 +103,57 @@ class GapFinder {
     reread(call.told.callLine, operation, std::move(sentence));
   }
 
-  void lookAtAnswer(const Call& call) {
-    if (call.result == untold) {
+  // If other reads have a value, this one has omitted a zero. That means a missing key, unless some
+  // operation writes a zero.
+  void lookAtMissingAnswer(const Call& call, Operation operation) {
+    std::string sentence = std::format(
+        "this {} succeeds without a value: expected \"value\", also if it is null, 0 or empty (in "
+        "Go, without omitempty)",
+        call.told.function);
+    const bool isCounter = isOf(ObjectKind::Counter);
+    const bool isPlain = isCounter || isOf(ObjectKind::Register) || isOf(ObjectKind::KeyValue);
+    if (!isPlain || !readsTellValues_ || call.success.hasFound == true ||
+        keysWithZero_.contains(call.key)) {
+      return open(call.endLine, std::move(sentence));
+    }
+    operation.result = isCounter ? values_.atom("0") : nil;
+    reread(call.endLine, operation, std::move(sentence));
+  }
+
+  void lookAtAnswer(const Call& call, const Operation& operation) {
+    if (call.result == untold) return lookAtMissingAnswer(call, operation);
+    const bool isNothing = call.result == nil || values_.isEmptyString(call.result);
+    if (isNothing && call.success.hasFound == true && !keysWithZero_.contains(call.key) &&
+        !history_.initialGiven) {
       return open(call.endLine,
-                  std::format("this {} succeeds without a value: expected \"value\", also if it is "
-                              "null, 0 or empty (in Go, without omitempty)",
-                              call.told.function));
+                  "this read finds the key, but no value, and no operation writes an empty one: "
+                  "expected the value, or \"found\": false");
     }
     if (!isOf(ObjectKind::Set) || !values_.isList(call.result)) return;
     const auto items = values_.items(call.result);
     if (std::set(items.begin(), items.end()).size() == items.size()) return;
     open(call.endLine, "this read shows an item twice, and no set does: expected each item once");
+  }
+
+  void lookAtMismatch(const Call& call, Operation operation) {
+    const ValueId shown = call.result;
+    if (isOf(ObjectKind::Versioned) || shown == untold || isZeroValue(shown) ||
+        shown == operation.argument || shown == operation.expected || endingOfWord(wordOf(shown))) {
+      return;
+    }
+    operation.function = Function::Read;
+    operation.outcome = linear::Outcome::Ok;
+    operation.argument = operation.expected = nil;
+    operation.result = shown;
+    reread(call.endLine, operation,
+           "this cas may return the value that it found: expected a read with that value, or no "
+           "result");
+  }
+
+  // In Go, "found" is false in each delete if only reads use it, and omitempty leaves false out.
+  bool mayHaveMissed(const Call& call) const {
+    if (deletesTellFound_) return call.success.hasFound != true;
+    return call.success.hasFound == false && !readsTellFound_;
   }
 
   void lookAtSteps(const Call& call, const Operation& operation) {
@@ -137,7 +196,7 @@ class GapFinder {
   }
 
   bool isAcknowledgement(const Call& call, ValueId result) const {
-    const Form word = {.kind = Form::Kind::String, .text = std::string(bareText(result))};
+    const Form word = wordOf(result);
     if (values_.isEmptyString(result) || word.text == "true") return true;
     if (endingOfWord(word) == Ending::Done) return true;
     switch (call.function) {
@@ -145,22 +204,26 @@ class GapFinder {
       case Function::Append:
       case Function::Enqueue:
         // An output may be a revision or a length. But to Knossos, the value of an ok is the one
-        // that was written.
-        return !call.isOkEvent && values_.countOf(result);
+        // that was written, unless Go has left it unset.
+        return call.isOkEvent ? word.text == "0" : values_.countOf(result).has_value();
+      case Function::CompareAndSet:
+        return word.text == "1" || (word.text == "0" && call.success.hasSwapped());
       case Function::Acquire:
       case Function::Release: return !isNo(result) && !endingOfWord(word);  // such as a token
       default: return word.text == "1" && !isOf(ObjectKind::Counter);
     }
   }
 
+  void doubtDelete(const Call& call, Operation operation) {
+    operation.function = Function::Read;
+    operation.result = nil;
+    reread(call.endLine, operation,
+           "this delete may have failed or found no key: expected \"status\": ok, fail or "
+           "not found instead of its result");
+  }
+
   void doubtResult(const Call& call, Operation operation) {
-    if (call.function == Function::Delete && isNo(call.result)) {
-      operation.function = Function::Read;
-      operation.result = nil;
-      return reread(call.endLine, operation,
-                    "this delete may have failed or found no key: expected \"status\": ok, fail or "
-                    "not found instead of its result");
-    }
+    if (call.function == Function::Delete && isNo(call.result)) return doubtDelete(call, operation);
     std::string sentence = std::format(
         "this {} is answered with a value that its call does not have, and the model does not "
         "judge it: expected the value of the call or none, and any failure as the outcome",
@@ -169,7 +232,13 @@ class GapFinder {
     if (call.function != Function::Append || !isOf(ObjectKind::KeyValue) || !mayBeAll) {
       return open(call.endLine, std::move(sentence));
     }
-    operation.result = call.result;  // the whole new value
+    // The result is the whole new value, or the old one as in MIT 6.5840.
+    operation.result = call.result;
+    if (values_.isString(call.result) && values_.isString(call.argument)) {
+      const std::string told(values_.text(call.result));
+      const std::string added(values_.text(call.argument));
+      if (!told.ends_with(added)) operation.result = values_.string(told + added);
+    }
     reread(call.endLine, operation, std::move(sentence));
   }
 
@@ -179,6 +248,16 @@ class GapFinder {
   const bool onlyEqualityCounts_ = std::ranges::none_of(calls_, [](const Call& call) {
     return call.function == Function::Append || call.outcome == linear::Outcome::Mismatch;
   });
+  const bool readsTellValues_ = std::ranges::any_of(calls_, [](const Call& call) {
+    return isQuestion(call.function) && call.ending == Ending::Done && call.result != untold;
+  });
+  const bool readsTellFound_ = std::ranges::any_of(calls_, [](const Call& call) {
+    return isQuestion(call.function) && call.success.hasFound.has_value();
+  });
+  const bool deletesTellFound_ = std::ranges::any_of(calls_, [](const Call& call) {
+    return call.function == Function::Delete && call.success.hasFound == true;
+  });
+  std::set<ValueId> keysWithZero_ = {};
   std::set<ValueId> keys_ = {};
   std::map<std::string, ValueId> spellings_ = {};
 };

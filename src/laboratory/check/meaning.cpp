@@ -220,16 +220,26 @@ class Interpreter {
   void doubtOmittedFlags() {
     std::map<Function, int> flags;
     for (const Call& call : calls_.all) flags[call.function] |= call.success.flags;
+    const bool readsTellFound = std::ranges::any_of(calls_.all, [](const Call& call) {
+      return isQuestion(call.function) && call.success.hasFound == true;
+    });
     for (std::uint32_t i = 0; i < calls_.all.size(); ++i) {
       const Call& call = calls_.all[i];
       const bool compares = call.function == Function::CompareAndSet;
-      if (call.ending != Ending::Done || call.success.flags == flags[call.function]) continue;
-      if (call.success.isStated && !compares) continue;
+      const bool lacksFlag =
+          call.success.flags != flags[call.function] && (compares || !call.success.isStated);
+      const bool lacksFound =
+          readsTellFound && isQuestion(call.function) && !call.success.hasFound.has_value() &&
+          (values_.countOf(call.result) == 0u || values_.isEmptyString(call.result));
+      if (call.ending != Ending::Done || (!lacksFlag && !lacksFound)) continue;
       const std::uint32_t doubt = out_.doubts.add(
           Doubt::Kind::Either, {call.endLine, 1},
           "this operation lacks the field with which others say that they succeeded: expected it "
           "in each, also if it is false (in Go, without omitempty)");
-      calls_.others.push_back({doubt, compares ? Ending::Mismatch : Ending::Failed, i});
+      const Ending other = lacksFound ? Ending::Absent
+                           : compares ? Ending::Mismatch
+                                      : Ending::Failed;
+      calls_.others.push_back({doubt, other, i});
     }
   }
 
@@ -264,7 +274,9 @@ class Interpreter {
     if (ending == Ending::Absent) {
       call.result = isOf(ObjectKind::Counter) ? values_.atom("0") : nil;
     } else if (ending != Ending::Done) {
-      call.result = call.version = untold;
+      call.version = untold;
+      // A mismatch may show the value that it found.
+      if (ending != Ending::Mismatch || values_.isList(call.result)) call.result = untold;
     }
     if (ending == Ending::Unknown) call.response = linear::never;
     return call;

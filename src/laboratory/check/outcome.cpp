@@ -28,9 +28,15 @@ constexpr std::pair<Ending, std::string_view> endingWords[] = {
 // Parts of an error's text which show that the client gave up waiting.
 constexpr std::string_view signsOfNoAnswer =
     "timeout timedout deadline cancel unknown indeterminate ambiguous maybe";
-constexpr std::string_view signsOfAbsence = "notfound nokey nosuchkey notexist missingkey";
+constexpr std::string_view signsOfAbsence =
+    "notfound nokey nosuchkey notexist missingkey keyerror redisnil";
 constexpr std::string_view signsOfMismatch = "match compar precondition differ casfail";
+// What else an error may miss or find different: "leader not found", "term mismatch".
+constexpr std::string_view signsOfCluster =
+    "leader term host route member peer quorum session shard";
 // Parts of names.
+constexpr std::string_view signsOfSwap = "swap match equal updat chang modif replac writ store";
+constexpr std::string_view signsOfRemoval = "delet remov exist";
 constexpr std::string_view signsOfOutcome =
     "status outcome result verdict err fail succe unknown indeterm timeout timedout abort reject "
     "commit applied acked cancel exception";
@@ -166,6 +172,8 @@ struct Evidence {
 
 }  // namespace
 
+bool Success::hasSwapped() const { return (flags & flagOf(Role::Swapped)) != 0; }
+
 std::optional<Ending> endingOfWord(const Form& word) {
   if (!isWord(word)) return std::nullopt;
   const std::string plain = plainName(word.text);
@@ -200,9 +208,30 @@ Ending findingOf(Function function) {
 }
 
 Ending findingIn(const Form& error) {
-  const std::string text = plainName(error.text);
-  if (containsOneOf(text, signsOfAbsence)) return Ending::Absent;
-  return containsOneOf(text, signsOfMismatch) ? Ending::Mismatch : Ending::Failed;
+  // Jepsen's tests write [:key-does-not-exist "a text"].
+  const std::string text = plainName(error.items.empty() ? error.text : error.items[0].text);
+  if (containsOneOf(text, signsOfCluster) && !containsOneOf(text, "key value"))
+    return Ending::Failed;
+  if (text == "404" || containsOneOf(text, signsOfAbsence)) return Ending::Absent;
+  const bool differs = isOneOf(text, "409 412") || containsOneOf(text, signsOfMismatch);
+  return differs ? Ending::Mismatch : Ending::Failed;
+}
+
+bool deniesChange(const Field& field, Function function) {
+  if (field.role != Role::Other || truthOf(*field.value) != false) return false;
+  const std::string name = plainName(field.name->text);
+  return function == Function::CompareAndSet
+             ? field.value->kind == Kind::Boolean && containsOneOf(name, signsOfSwap)
+             : function == Function::Delete && containsOneOf(name, signsOfRemoval);
+}
+
+bool isDetail(const Field& field) {
+  return isOneOf(plainName(field.name->text), "retried isretry forwarded cached local final");
+}
+
+bool isErrorStatus(const Form& status) {
+  const auto code = text::parseCount(status.text).value_or(0);
+  return (code >= 400 && code < 600) || isOneOf(plainName(status.text), "error err");
 }
 
 bool mayTellOutcome(const Field& field) {

@@ -28,7 +28,10 @@ std::optional<Ending> endingOfWord(const Form& word);
 // How a record says that its operation succeeded.
 struct Success {
   bool isStated = false;
-  std::uint8_t flags = 0;  // a bit for each role whose field is true
+  std::uint8_t flags = 0;             // a bit for each role whose field is true
+  std::optional<bool> hasFound = {};  // the key
+
+  bool hasSwapped() const;
 };
 
 struct Ended {
@@ -49,5 +52,11 @@ Ended endingOf(std::span<Field* const> fields, linear::Function function);
 
 // Whether the name or the value of a field without a role suggests that it tells an outcome.
 bool mayTellOutcome(const Field& field);
+// Whether a field without a role says that a compare-and-set or a delete changed nothing.
+bool deniesChange(const Field& field, linear::Function function);
+// Whether a field is known to tell how an operation was served, and not how it ended.
+bool isDetail(const Field& field);
+// Whether a status is the word "error", or an HTTP status from 400 on.
+bool isErrorStatus(const Form& status);
 
 }  // namespace raft::check

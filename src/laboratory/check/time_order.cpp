@@ -17,6 +17,8 @@ struct TimedEvent {
   bool isResponse;
   std::uint32_t number;
   std::uint32_t line;
+  // The time, or else that of the operation's other event: no call comes after its response.
+  Timestamp bound;
 };
 using TimedEvents = std::vector<TimedEvent>;
 
@@ -26,11 +28,13 @@ std::map<linear::ValueId, TimedEvents> eventsByKey(const Calls& calls) {
   for (const Call& call : calls.all) {
     TimedEvents& events = out[call.key];
     const Timestamp called = calls.times[call.call];
-    events.push_back({called, false, call.call, call.told.callLine});
+    events.push_back({called, false, call.call, call.told.callLine, called});
     if (call.response == linear::never) continue;
     // A clock may jump back, but no response comes before its call.
     const Timestamp answered = calls.times[call.response];
-    events.push_back({answered < called ? called : answered, true, call.response, call.endLine});
+    events.back().bound = std::isnan(called) ? answered : called;
+    events.push_back({answered < called ? called : answered, true, call.response, call.endLine,
+                      std::fmax(called, answered)});
   }
   for (auto& [key, events] : out) std::ranges::sort(events, {}, &TimedEvent::number);
   return out;
@@ -41,9 +45,12 @@ const TimedEvent* firstContradiction(const TimedEvents& events) {
   Timestamp latestCall = -endless;
   Timestamp latestResponse = -endless;
   for (const TimedEvent& event : events) {
-    if (event.time < (event.isResponse ? latestCall : latestResponse)) return &event;
-    Timestamp& latest = event.isResponse ? latestResponse : latestCall;
-    latest = std::fmax(latest, event.time);
+    if (event.isResponse ? event.time < latestCall : event.bound < latestResponse) return &event;
+    if (event.isResponse) {
+      latestResponse = std::fmax(latestResponse, event.bound);
+    } else {
+      latestCall = std::fmax(latestCall, event.time);
+    }
   }
   return nullptr;
 }

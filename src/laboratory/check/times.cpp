@@ -16,6 +16,13 @@ constexpr Timestamp unset = -62'135'596'800e9L;
 }  // namespace
 
 std::optional<Timestamp> timestampOf(const Form& form) {
+  // Rust and Protocol Buffers write seconds and nanoseconds apart.
+  if (form.kind == Form::Kind::Map && form.items.size() == 4 &&
+      form.items[0].text.starts_with("sec") && form.items[2].text.starts_with("nano")) {
+    const std::optional<Timestamp> seconds = timestampOf(form.items[1]);
+    const std::optional<Timestamp> rest = timestampOf(form.items[3]);
+    return seconds && rest ? std::optional(*seconds * 1e9L + *rest) : std::nullopt;
+  }
   const bool isInst = form.kind == Form::Kind::Tagged && form.text == "inst";
   const std::string& given = isInst ? form.items[0].text : form.text;
   if (form.kind != Form::Kind::Number && form.kind != Form::Kind::String && !isInst) return {};
