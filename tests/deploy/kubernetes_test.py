@@ -57,7 +57,7 @@ class Chart(ControlPlaneTest):
     def install(self):
         """Every tag runs the same program, so a pin leaves the upgrade a version to raise."""
         text = manual.section(manual.page("server/kubernetes"), "Install")
-        self.follow(text.replace("tlsSecret=store-tls", "tlsSecret=store-tls,maxVersion=5"))
+        self.follow(text.replace("tlsSecret=store-tls", "tlsSecret=store-tls,maxVersion=6"))
         self.followed += manual.blocks(text)
         until(lambda: self.status()["version"] == 5, "version 5")
 
@@ -140,7 +140,7 @@ class Chart(ControlPlaneTest):
 
     def upgrade(self):
         self.section("Rolling upgrade")
-        until(lambda: self.status()["version"] == 6, "version 6")
+        until(lambda: self.status()["version"] == 7, "version 7")
 
     def add_a_user(self):
         self.section("Add a user")

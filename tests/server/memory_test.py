@@ -96,7 +96,7 @@ class ManyKeys(ServerTest):
     def test_an_idle_member_returns_the_memory(self):
         member = self.single(*PATIENT, "--max-memory", "4GiB")
         call, empty = member.client().call, resident(member)
-        for part in range(int(os.environ.get("RAFTLAB_TEST_KEYS", 10_000_000)) // 10_000):
+        for part in range(int(os.environ.get("RAFTLAB_NUMBER_OF_KEYS", 10_000_000)) // 10_000):
             self.assertIsNone(call("EVAL", FILL, 0, part, 10_000, 50))
         full, began, pause = resident(member), time.monotonic(), 0
         self.assertEqual(call("FLUSHALL"), "OK")

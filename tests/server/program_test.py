@@ -63,7 +63,8 @@ class Mistakes(Program):
 
     def test_a_variable_or_a_line_is_named(self):
         self.refused(["serve"], "RAFTLAB_MAX_CLIENTS: 'many' is no", RAFTLAB_MAX_CLIENTS="many")
-        self.refused(["serve", "--timeout", "x"], "did you mean RAFTLAB_DATA?", RAFTLAB_DTA="x")
+        self.refused(["serve"], "did you mean RAFTLAB_PASSWORD_FILE?", RAFTLAB_PASWORD_FILE="x")
+        self.refused(["serve", "--data", "a", "--timeout", "x"], "--timeout", RAFTLAB_DTA="x")
         self.refused(["serve"], "RAFTLAB_SETTINGS: cannot read 'no'", RAFTLAB_SETTINGS="no")
         for line, message in ((b"max-client = 3", "unknown key 'max-client'; did you mean"),
                               (b"timeout 3s", "'timeout 3s' has no '='"),

@@ -6,6 +6,7 @@
 
 #include "runtime/posix_folder.h"
 #include "runtime/system.h"
+#include "wal/backup_file.h"
 
 namespace raft::runtime {
 
@@ -24,6 +25,16 @@ wal::Result<BackupPath> BackupPath::of(const std::string& path) {
   auto folder = PosixFolder::openUnlocked(file.parent_path());
   if (!folder) return std::unexpected(folder.error());
   return BackupPath{std::move(*folder), file.filename()};
+}
+
+wal::Result<BackupPath> BackupPath::toWrite(const std::string& path) {
+  wal::Result<BackupPath> place = of(path);
+  std::error_code isMissing;
+  if (!place || std::filesystem::file_size(path, isMissing) == 0 || isMissing) return place;
+  const wal::Result<bool> isBackup = wal::isBackup(*place->folder, place->name);
+  if (!isBackup) return std::unexpected(isBackup.error());
+  if (*isBackup) return place;
+  return std::unexpected(path + " exists, and is not a backup. Name another file.");
 }
 
 std::string unfinishedBackupStem() { return "raftlab-backup-" + std::to_string(randomSeed()); }

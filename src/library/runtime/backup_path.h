@@ -14,6 +14,8 @@ struct BackupPath {
 
   // Follows a symbolic link. Refuses a path that exists and is no regular file.
   static wal::Result<BackupPath> of(const std::string& path);
+  // Also refuses a file that has other contents than a backup, which a mistyped name would destroy.
+  static wal::Result<BackupPath> toWrite(const std::string& path);
 };
 
 // A new stem for the wal::NewFile of a backup. Several processes may write into one folder.

@@ -96,7 +96,7 @@ class Backups::Job {
   }
 
   Result<> writeFile() {
-    const wal::Result<BackupPath> place = BackupPath::of(path_);
+    const wal::Result<BackupPath> place = BackupPath::toWrite(path_);
     if (!place) return noBackup(place.error());
     const std::string stem = unfinishedBackupStem();
     const auto file = wal::NewFile::create(*place->folder, stem);

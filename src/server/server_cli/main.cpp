@@ -89,10 +89,12 @@ Result<> configure(const Subcommand& command, const CLI::App& app) {
   Result<FlagValues> values = givenFlags(command, app);
   if (!values) return std::unexpected(values.error());
   if (!command.hasSettings) return setFlags(command.flags, *values);
-  addEnvironment(allFlagsOf(command), *values);
-  if (const auto file = values->extract("settings")) {
-    if (Result<> read = addSettingsFile(file.mapped(), command.flags, *values); !read) return read;
+  const MisspeltVariables misspelt = addEnvironment(allFlagsOf(command), *values);
+  if (const auto file = values->find("settings"); file != values->end()) {
+    if (Result<> read = addSettingsFile(file->second, command.flags, *values); !read) return read;
   }
+  if (Result<> checked = checkSpelling(misspelt, *values); !checked) return checked;
+  values->erase("settings");
   return setFlags(command.flags, *values);
 }
 

@@ -203,20 +203,14 @@ class Operator(ServerTest):
 
 
 class Upgrader(Operator):
-    """Follows "Rolling upgrade" from a real earlier release.
-
-    The guide goes from version 5 to 6. That release knows both, so its package is held at 5.
-    """
+    """Follows "Rolling upgrade" from a real earlier release."""
 
     def step(self, heading):
-        text = manual.section(OPERATING["Rolling upgrade"], heading)
-        self.follow(re.sub(r"GiB +5 ", "GiB  6, held at 5 ", text))
+        self.follow(manual.section(OPERATING["Rolling upgrade"], heading))
         self.check_data()
 
     def deploy(self):
-        old = self.folder / "old-server"
-        old.write_text(f'#!/bin/sh\nRAFTLAB_MAX_VERSION=5 exec "{old_server()}" "$@"\n', "utf-8")
-        old.chmod(0o755)
+        old = old_server()
         self.packages = {"old": old, "new": PROGRAM}
         self.installed = dict.fromkeys(HOSTS, old)
         self.follow(SECURITY["Create certificates"])
@@ -228,7 +222,7 @@ class Upgrader(Operator):
 
     def install_pinned(self):
         self.step("Install with the version pinned")
-        rows = [f"... {host}:8001 follower 3 0 ... held at 5 {host}:7001" for host in HOSTS[:3]]
+        rows = [f"... {host}:8001 follower 3 0 ... held at 6 {host}:7001" for host in HOSTS[:3]]
         self.type("$ admin status", "...", *rows, "...")
 
     def roll_back_and_finalize(self):

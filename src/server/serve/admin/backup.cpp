@@ -231,7 +231,7 @@ int backupVerb(const AdminContext& admin) {
     admin.fail({.message = why});
     return exitBadInput;
   };
-  const auto place = runtime::BackupPath::of(path);
+  const auto place = runtime::BackupPath::toWrite(path);
   if (!place) return refuse(place.error().message);
   const std::string stem = runtime::unfinishedBackupStem();
   const std::string unfinished = stem + std::string(wal::unfinishedSuffix);

@@ -97,7 +97,8 @@ Result<std::string> readShortFile(const std::string& path) {
 
 }  // namespace
 
-void addEnvironment(const std::vector<Flag>& flags, FlagValues& values) {
+MisspeltVariables addEnvironment(const std::vector<Flag>& flags, FlagValues& values) {
+  MisspeltVariables misspelt;
   const std::vector<std::string> names = namesOfFlags(flags);
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view assignment = *entry;
@@ -110,10 +111,19 @@ void addEnvironment(const std::vector<Flag>& flags, FlagValues& values) {
       values.try_emplace(name,
                          FlagValue{std::string(assignment.substr(variable.size() + 1)), variable});
     } else if (near) {  // other programs of Raftlab have variables, too
-      printError(variable + " is not a setting, and is ignored; did you mean " + variableOf(*near) +
-                 "?");
+      misspelt.emplace(variable, *near);
     }
   }
+  return misspelt;
+}
+
+Result<> checkSpelling(const MisspeltVariables& misspelt, const FlagValues& values) {
+  for (const auto& [variable, flag] : misspelt) {
+    if (values.contains(flag)) continue;
+    return notDone(std::format("{} is not a setting; did you mean {}? Rename or unset it.",
+                               variable, variableOf(flag)));
+  }
+  return {};
 }
 
 Result<> addSettingsFile(const FlagValue& path, const std::vector<Flag>& flags,

@@ -17,8 +17,13 @@ struct FlagValue {
 // By the name of the flag. Each function here keeps the values that are there already.
 using FlagValues = std::map<std::string, FlagValue>;
 
-// An empty variable counts as unset. Warns of a variable that looks like a misspelt one.
-void addEnvironment(const std::vector<Flag>& flags, FlagValues& values);
+// The flag that each of these variables seems to mean.
+using MisspeltVariables = std::map<std::string, std::string>;
+
+// An empty variable counts as unset.
+MisspeltVariables addEnvironment(const std::vector<Flag>& flags, FlagValues& values);
+// Fails if such a flag has no value, since the member would start without its password, say.
+Result<> checkSpelling(const MisspeltVariables& misspelt, const FlagValues& values);
 // The file has lines `key = value`, and comments after #. A value may stand in quotes. An error
 // names the line.
 Result<> addSettingsFile(const FlagValue& path, const std::vector<Flag>& flags, FlagValues& values);

@@ -85,6 +85,7 @@ class BackupPass {
 
   // The last pop goes back first, so the elements get their old order.
   bool sortPops() {
+    if (!extras_.settings.redelivery) return true;  // their clients may have them
     const redis::ParkedPops& parked = extras_.parked;
     for (std::uint64_t left = parked.size(); left > 0; --left) {
       const auto undo = redis::parking::parseUndo(parked.find(parked.at(left - 1)).value_or(""));

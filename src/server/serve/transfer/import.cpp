@@ -28,15 +28,6 @@ bool hasBytes(const std::string& path) {
   return std::filesystem::file_size(path, isMissing) > 0 && !isMissing;
 }
 
-// A slip such as `import redis://old dump.rdb` must not destroy the old data.
-runtime::BackupPath placeOfBackup(const std::string& path) {
-  runtime::BackupPath place = require(runtime::BackupPath::of(path), exitBadInput);
-  if (hasBytes(path) && !require(wal::isBackup(*place.folder, place.name), exitBadInput)) {
-    throw Failure(path + " exists, and is not a backup. Name another file.", exitBadInput);
-  }
-  return place;
-}
-
 struct ImportArguments : Arguments {
   bool omitsUsers = false;
 };
@@ -47,7 +38,7 @@ int runImport(const ImportArguments& arguments) {
     std::ignore = std::signal(SIGXFSZ, SIG_IGN);  // the write fails instead
     Remote remote(Endpoint::of(arguments.operands[0], arguments));
     const std::string& path = arguments.operands[1];
-    const runtime::BackupPath place = placeOfBackup(path);
+    const runtime::BackupPath place = require(runtime::BackupPath::toWrite(path), exitBadInput);
     Progress progress;
     ImportJob job(remote, place, {path, hasBytes(path), !arguments.omitsUsers}, Clocks::ofSystem(),
                   progress);
