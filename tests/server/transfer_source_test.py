@@ -26,8 +26,8 @@ class Master(SourceTest):
     def test_a_trial_beside_a_worker_gives_its_notes_and_no_file(self):
         old = self.with_jobs(self.redis())
         old.call("GEOADD", "map", 1, 1, "a")
-        done = self.import_while(old, lambda: old.call("LMOVE", "waiting", "active", "LEFT", "LEFT"))
-        self.expect(done, 1, "has changed during the import (by 'lmove')", "Stop all writers",
+        done = self.import_while(old, lambda: old.call("RPOPLPUSH", "waiting", "active"))
+        self.expect(done, 1, "has changed during the import (by 'rpoplpush')", "Stop all writers",
                     "Not supported", "The data needs", "No backup was saved")
         self.expect_only(None)
 
@@ -41,7 +41,7 @@ class Master(SourceTest):
         old = self.with_jobs(self.redis())
         for commands in ([("RPOP", "none"), ("SETNX", "other", 2), ("PUBLISH", "news", 1)],
                          [("EVAL", "return redis.call('GET', 'other')", 0), ("SAVE",)]):
-            done = self.import_while(old, lambda commands=commands: pipeline(old.client(), commands))
+            done = self.import_while(old, lambda each=commands: pipeline(old.client(), each))
             self.expect(done, 0, "2 keys")
 
     def test_a_source_without_counters_is_refused(self):

@@ -21,8 +21,8 @@ constexpr const char* adviceOnDifference =
 std::string drawScratchKey() { return std::format("~{:08x}", runtime::randomSeed() >> 32); }
 std::string stagingKeyOf(const std::string& scratchKey) { return scratchKey + "+"; }
 
-// As in a restore, the time since the backup counts, and a backup from the future loses none. If the
-// clocks differ, the earlier one counts: a key does not expire on the word of one of them.
+// As in a restore, the time since the backup counts, and a backup from the future loses none. If
+// the clocks differ, the earlier one counts: a key does not expire on the word of one of them.
 redis::Millis presentOf(const BackupItems& backup, const ServerClock& clock) {
   return std::max(backup.time(), std::min(clock.start(), clock.localStart()));
 }

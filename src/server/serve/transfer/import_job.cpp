@@ -43,8 +43,8 @@ void refuseServerThatEvicts(const RemoteInfo& info, const std::string& address) 
                 exitBadInput);
 }
 
-// If the clocks differ, the backup gets the later time. A restore lets the keys of a backup from the
-// future keep their TTLs, so none expires early, whichever clock is wrong.
+// If the clocks differ, the backup gets the later time. A restore lets the keys of a backup from
+// the future keep their TTLs, so none expires early, whichever clock is wrong.
 redis::Keyspace::Frozen headAt(const ServerClock& clock) {
   return {.salt = runtime::randomSeed() | 1,
           .now = std::max(clock.start(), clock.localStart()),

@@ -1,8 +1,8 @@
 // Keeps an export within the free memory of its target. Beyond that, the target would refuse the
 // writes of other clients, or evict their keys. All failures are thrown (failure.h).
 //
-// Raftlab counts memory by a formula, so the need is known beforehand. Of Redis's need, only a lower
-// bound is. Other clients take memory, too, so the export measures again between its commands.
+// Raftlab counts memory by a formula, so the need is known beforehand. Of Redis's need, only a
+// lower bound is. Other clients take memory, too, so the export measures again as it writes.
 #pragma once
 #include <cstdint>
 #include <functional>

@@ -104,8 +104,8 @@ Stillness requireStillCluster(const Remote& remote, const RemoteInfo& before,
       "password, with which the import takes a snapshot, or stop all clients.");
 }
 
-// The number of changes ignores expiry and writes without effect, but a save resets it. The calls of
-// commands survive a save. Either of them can vouch for the source.
+// The number of changes ignores expiry and writes without effect, but a save resets it. The calls
+// of commands survive a save. Either of them can vouch for the source.
 Stillness requireStillRedis(const Remote& remote, const SourceState& before,
                             const SourceState& after) {
   constexpr const char* changes = "rdb_changes_since_last_save";

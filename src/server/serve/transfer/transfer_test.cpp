@@ -1,5 +1,5 @@
 // Values of all types and of the largest sizes go through a backup, an export and an import, beside
-// writers, eviction and jumps of the clock. Each run gives equal data, or fails and leaves no trace.
+// writers, eviction and clock jumps. Each run gives equal data, or fails and leaves no trace.
 #include <algorithm>
 #include <chrono>
 #include <map>
