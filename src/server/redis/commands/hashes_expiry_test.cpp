@@ -18,6 +18,19 @@ class FieldExpiry : public NamedUsers {
   }
 };
 
+TEST_F(FieldExpiry, AScanReturnsFieldsWithTheShortestNames) {
+  const std::string countAll =
+      "EVAL \"local at, n = '0', 0 repeat local r = redis.call('hscan', 'h', at, 'count', ARGV[1]) "
+      "at, n = r[1], n + #r[2] / 2 until at == '0' return n\" 0 ";
+  server.version = 6;
+  byAdmin(R"(HSETEX h EX 99 FIELDS 3 "" a "\x00" b "\x00\x00" c)");
+  for (int fields = 3; fields < 140; ++fields) {
+    for (const char* count : {"1", "2", "7", "999"})
+      EXPECT_EQ(byAdmin(countAll + count), std::format(":{}\r\n", fields)) << count;
+    byAdmin(std::format("HSET h {} v", fields));
+  }
+}
+
 TEST_F(FieldExpiry, AFullStoreRefusesOnlyWhatAddsData) {
   byAdmin("HSET h a 1 b 2 c 3\nHEXPIRE h 99 FIELDS 1 a\nMSET k1 v k2 v other v");
   server.service.limits.memoryBytes = 1;

@@ -36,16 +36,19 @@ struct ScanStep {
   std::uint64_t nextCursor = 0;
 };
 
+// `size` also counts the deadlines of fields whose names are up to two zero bytes. The cursors that
+// follow from it are stored data, but no range may include those records.
 ScanStep nextScanStep(const Elements& elements, const ScanOptions& options) {
   const std::uint64_t size = countBelowHash(elements, UINT64_MAX);
-  if (size <= maxScannedAtOnce) return {{0, size}};
-  const std::uint64_t begin = countBelowHash(elements, options.cursor);
-  if (options.count >= size - begin) return {{begin, size}};
+  const std::uint64_t names = fields::count(elements);
+  if (size <= maxScannedAtOnce) return {{0, names}};
+  const std::uint64_t begin = std::min(countBelowHash(elements, options.cursor), names);
+  if (options.count >= size - begin || options.count > names - begin) return {{begin, names}};
   // Names that share a hash must be returned by the same call.
   const std::uint64_t next =
       hashed::hashOf(elements.at(begin + options.count - 1)) + std::uint64_t{1};
   const std::uint64_t end = countBelowHash(elements, next);
-  return {{begin, end}, end < size ? next : 0};
+  return {{begin, std::min(end, names)}, end < size ? next : 0};
 }
 
 // If it returns nothing, it has replied with an error.

@@ -188,6 +188,8 @@ std::string Generator::drawOperand(std::string_view kind) {
   if (const auto words = wordsByKind.find(kind); words != wordsByKind.end())
     return std::string(oneOf(words->second));
   if (kind == "value") return drawValue();
+  if ((kind == "member" || kind == "field") && oneIn(12))
+    return std::string(random_.below(2), '\0');
   if (kind == "member") return oneIn(3) ? drawNumber(0, 900) : std::string(oneOf("0 1 2 m n"));
   if (kind == "field") return "f" + drawNumber(0, oneIn(4) ? 300 : 2);
   if (kind == "count") return drawNumber(1, oneIn(8) ? 300 : 4);
