@@ -38,6 +38,7 @@ class RegisterModel final : public ObjectModel {
     const auto& [needs, makes, differs] = deeds_[operation];
     const bool fits = needs == noState || needs == state;
     if (makes == noState) return fits || !responded ? state : noState;
+    if (responded && needsKey(operation) && state == makes) return noState;
     if (responded && fits == differs) return noState;
     return fits ? makes : state;
   }
@@ -52,7 +53,7 @@ class RegisterModel final : public ObjectModel {
 
   bool begins(const std::vector<Known>& known) override {
     outlook_.assign(states_.size(), {});
-    unequal_ = 0;
+    unequal_ = finders_ = 0;
     const bool compares = std::ranges::any_of(
         deeds_, [](const Deed& deed) { return deed.needs != noState && deed.makes != noState; });
     steps_.assign(compares && states_.size() <= few ? few * few : 0, 0);
@@ -74,15 +75,18 @@ class RegisterModel final : public ObjectModel {
     // An overwritten value must not be needed again, unless it is written again.
     if (outlook_[before].needed != 0 && outlook_[before].given == 0) return false;
     // An operation without response may have had no effect, so try it only if it helps.
-    return hasResponse(operation) || !unused(after);
+    return hasResponse(operation) || !unused(after) || (finders_ != 0 && states_[before] == nil);
   }
   void takenBack(OperationId operation, StateId, StateId) override { count(operation, 1); }
   // If no operation needs the current value, an unneeded write does no harm.
   bool harmless(StateId state, OperationId operation) const override {
     const auto& [needs, makes, differs] = deeds_[operation];
-    return makes == noState || (needs == noState && unused(state) && unused(makes));
+    if (makes == noState) return true;
+    return needs == noState && finders_ == 0 && unused(state) && unused(makes);
   }
-  StateId canonical(StateId state) const override { return unused(state) ? states_.size() : state; }
+  StateId canonical(StateId state) const override {
+    return unused(state) && (finders_ == 0 || states_[state] != nil) ? states_.size() : state;
+  }
 
  private:
   // A read needs a value, a write makes one, and a compare-and-set does both.
@@ -102,9 +106,15 @@ class RegisterModel final : public ObjectModel {
     std::uint32_t taken = 0;
   };
 
+  // A delete that expects anything has found its key.
+  bool needsKey(OperationId operation) const {
+    return part_[operation].function == Function::Delete && part_[operation].expected != nil;
+  }
+
   void count(OperationId operation, std::uint32_t difference) override {
     const auto& [needs, makes, differs] = deeds_[operation];
     const bool responded = hasResponse(operation);
+    if (responded && needsKey(operation)) finders_ += difference;
     if (differs && responded) {
       unequal_ += difference;
       return;
@@ -203,6 +213,7 @@ class RegisterModel final : public ObjectModel {
   std::vector<Deed> deeds_ = {};
   std::vector<Outlook> outlook_ = {};
   std::uint32_t unequal_ = 0;  // remaining operations that need another value
+  std::uint32_t finders_ = 0;  // remaining deletes that need any value
   // For few values: the number of remaining compare-and-sets from one value to another ([from * few
   // + to]), and as bits the values that each one leads to.
   static constexpr std::uint32_t few = 64;

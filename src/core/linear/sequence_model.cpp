@@ -55,7 +55,7 @@ class SequenceModel final : public ObjectModel {
       if (responded && equal == (deed.outcome == Outcome::Mismatch)) return noState;
       if (!equal) return state;
     }
-    return stateOf(deed.argument);
+    return responded && needsKey(operation) && state == absent ? noState : stateOf(deed.argument);
   }
 
   // For a long list, the end is more useful than the beginning.
@@ -178,10 +178,14 @@ class SequenceModel final : public ObjectModel {
     return traits_.kind == ObjectKind::Log && part_[operation].function == Function::Append &&
            part_[operation].result != untold;
   }
+  // A delete that expects anything has found its key.
+  bool needsKey(OperationId operation) const {
+    return part_[operation].function == Function::Delete && part_[operation].expected != nil;
+  }
   bool observes(OperationId operation) const {
     if (!hasResponse(operation)) return false;
     if (onlyReads(operation)) return part_[operation].result != untold;
-    return seen_[operation] != noState || isClaim(operation);
+    return seen_[operation] != noState || isClaim(operation) || needsKey(operation);
   }
   void count(OperationId operation, std::uint32_t difference) override {
     if (!observes(operation)) return;

@@ -126,7 +126,10 @@ class SetModel final : public CollectionModel {
   StateId step(StateId state, OperationId operation, bool responded) override {
     const Operation& deed = part_[operation];
     if (deed.function != Function::Read) {
-      return tables_.with(state, items_[operation][0], deed.function == Function::Add ? 1 : 0);
+      const StateId after =
+          tables_.with(state, items_[operation][0], deed.function == Function::Add ? 1 : 0);
+      const bool fits = (after == state) == (deed.outcome == Outcome::Mismatch);
+      return fits || !responded || !tellsChange(operation) ? after : noState;
     }
     const bool told = responded && deed.result != untold;
     return !told || tables_.hash(state) == hashes_[operation] ? state : noState;
@@ -134,7 +137,8 @@ class SetModel final : public CollectionModel {
   std::uint64_t bytes() const override {
     std::uint64_t items = 0;
     for (const std::vector<Item>& each : items_) items += bytesOf(each);
-    return items + numbers_.bytes() + tables_.bytes() + bytesOf(items_, hashes_, shown_, known_);
+    return items + numbers_.bytes() + tables_.bytes() +
+           bytesOf(items_, hashes_, shown_, tellers_, known_);
   }
 
   bool begins(const std::vector<Known>& known) override {
@@ -145,6 +149,7 @@ class SetModel final : public CollectionModel {
     }
     readsLeft_ = 0;
     shown_.assign(numbers_.size(), 0);
+    tellers_.assign(numbers_.size(), 0);
     countAll(known);
     return !onlyGrows_ || readsFit();
   }
@@ -152,22 +157,32 @@ class SetModel final : public CollectionModel {
   bool placed(OperationId operation, StateId before, StateId after) override {
     count(operation, static_cast<std::uint32_t>(-1));
     if (before == after) return true;
-    // An operation without response may have had no effect, so try it only for a read.
-    if (!hasResponse(operation) && readsLeft_ == 0) return false;
-    return !onlyGrows_ || shown_[items_[operation][0]] == readsLeft_;
+    // An operation without response may have had no effect, so try it only if it can be seen.
+    const Item item = items_[operation][0];
+    if (!hasResponse(operation) && readsLeft_ == 0 && tellers_[item] == 0) return false;
+    return !onlyGrows_ || shown_[item] == readsLeft_;
   }
   void takenBack(OperationId operation, StateId, StateId) override { count(operation, 1); }
   bool harmless(StateId, OperationId operation) const override {
-    if (onlyReads(operation) || readsLeft_ == 0) return true;
-    return onlyGrows_ && shown_[items_[operation][0]] == readsLeft_;
+    if (onlyReads(operation)) return true;
+    const Item item = items_[operation][0];
+    const bool tells = hasResponse(operation) && tellsChange(operation);
+    if (tells && part_[operation].outcome == Outcome::Mismatch) return true;
+    if (tellers_[item] > (tells ? 1u : 0u)) return false;
+    return readsLeft_ == 0 || (onlyGrows_ && shown_[item] == readsLeft_);
   }
 
  private:
+  // An add or a remove that expects anything changes the set, unless its outcome is a mismatch.
+  bool tellsChange(OperationId operation) const { return part_[operation].expected != nil; }
   // Whether the operation has a known result.
   bool shows(OperationId operation) const {
     return hasResponse(operation) && onlyReads(operation) && part_[operation].result != untold;
   }
   void count(OperationId operation, std::uint32_t difference) override {
+    if (hasResponse(operation) && tellsChange(operation)) {
+      tellers_[items_[operation][0]] += difference;
+    }
     if (!shows(operation)) return;
     readsLeft_ += difference;
     for (const Item item : items_[operation]) shown_[item] += difference;
@@ -213,8 +228,9 @@ class SetModel final : public CollectionModel {
 
   // Foresight without removals: all later reads show the items of a read.
   bool onlyGrows_ = false;
-  std::uint32_t readsLeft_ = 0;            // to be placed
-  std::vector<std::uint32_t> shown_ = {};  // for each item, the number of remaining reads with it
+  std::uint32_t readsLeft_ = 0;              // to be placed
+  std::vector<std::uint32_t> shown_ = {};    // for each item, the number of remaining reads with it
+  std::vector<std::uint32_t> tellers_ = {};  // remaining operations with tellsChange(), by item
 };
 
 // An unordered queue: a dequeue removes any item.
