@@ -165,12 +165,13 @@ class Formats(Kinds):
             self.gives(BAD, text, says=["2:1: this", "expected one kind in a file"])
 
     def test_of_edn_behind_a_comment_or_with_strings_as_keys(self):
-        call = "{:process 0\n :type :invoke :f :write :value 1}\n"
+        call = "{:process 0\n :type :invoke :f :write :value 1}\n{:process 0 :type :ok}\n"
         self.gives(OK, ";; mine: 0 :invoke :read nil\n\n" + call, says=["1 operation of 1 process"])
         for text in ('{"process" 0 "type" "invoke" "f" "write" "value" 1}',
                      '{"type" :invoke "process" 0 "f" :write "value" 1}',
                      '{"type" : "invoke", "process" : 0, "f" : "write", "value" : 1}'):
-            self.gives(OK, text, says=["1 operation of 1 process"])
+            self.gives(OK, text + "\n" + text.replace("invoke", "ok"),
+                       says=["1 operation of 1 process"])
 
     def test_of_histories_within_a_map(self):
         for around in ('{:name "t" :results {:valid? true} :history [%s]}', "{:ops (%s)}"):
@@ -183,8 +184,8 @@ class Formats(Kinds):
     def test_of_lines_that_are_no_operations(self):
         call = '{"process": 0, "type": "invoke", "f": "write", "value": 1}\n'
         self.gives(OK, '{"phase": "setup"}\n' + call +
-                   '{"process": ":nemesis", "type": "info", "f": "split"}\n{"type": "info"}\n',
-                   says=["1 operation of 1 process"])
+                   '{"process": ":nemesis", "type": "info", "f": "split"}\n{"type": "info"}\n' +
+                   call.replace("invoke", "ok"), says=["1 operation of 1 process"])
         self.gives(BAD, call.replace("process", "caller"), says=['this operation has no "process"'])
 
     def test_of_several_calls_of_one_process(self):

@@ -110,14 +110,14 @@ class Values(Case):
 
     def test_a_response_says_no_more_than_the_model_judges(self) -> None:
         call = WRITE[0]
-        self.refuses(2, "does not judge", [call, {**call, "type": "ok", "value": 2}] + read(1))
+        self.refuses(2, "previous value", [call, {**call, "type": "ok", "value": 2}] + read(1))
         for answer in (None, 1, "OK", True):
             self.gives(OK, [call, {**call, "type": "ok", "value": answer}] + read(1))
         self.gives(OK, in_turn(op("put", value=1, output=17)))
-        self.refuses(1, "does not judge", in_turn(op("put", value=1, output="NOT_STORED")))
+        self.refuses(1, "previous value", in_turn(op("put", value=1, output="NOT_STORED")))
         self.refuses(1, "does not judge", in_turn(op("add", value=2, output=7)),
                      "--model", "counter")
-        self.refuses(1, "does not judge", in_turn(op("add", value=2, output=False)),
+        self.refuses(1, "the set changed", in_turn(op("add", value=2, output=False)),
                      "--model", "set")
         self.refuses(1, "does not judge", in_turn(op("append", value="a", output=[1, "b"])))
         self.refuses(1, "other values",
@@ -224,7 +224,103 @@ class Comparisons(Case):
         self.gives(OK, in_turn(op("delete", output=0), PUT, op("delete", output=1)))
 
 
+class Results(Case):
+    def test_a_delete_may_say_that_its_key_existed(self) -> None:
+        results: list[Record] = [{"output": True}, {"output": 1}, {"found": True},
+                                 {"deleted": True}, {"output": {"deleted": True}}]
+        for result in results:
+            delete = op("delete", **result)
+            self.refuses(1, "key existed", in_turn(delete))
+            self.refuses(2, "key existed", pair("delete", None, **result))
+            self.gives(OK, in_turn(PUT, delete))
+            self.gives(OK, WRITE + pair("delete", None, **result))
+        self.gives(OK, in_turn(op("delete", status="ok")))
+
+    def test_a_mismatch_may_say_whether_its_key_exists(self) -> None:
+        missing = op("cas", old=3, new=2, swapped=False, found=False)
+        seen = op("get", output=1, found=True)
+        self.refuses(2, "key exists", in_turn(PUT, missing, seen))
+        self.refuses(4, "key exists",
+                     WRITE + pair("cas", [3, 2], type="fail", error="mismatch", found=False))
+        self.refuses(1, "key exists", in_turn({**missing, "found": True}))
+        self.gives(OK, in_turn(missing, PUT, {**missing, "found": True}))
+        unset = op("cas", old=1, new=2, swapped=True, found=False)
+        self.gives(OK, in_turn(PUT, missing, seen, unset))
+
+    def test_a_zero_may_be_a_mismatch(self) -> None:
+        for (old, new), output in itertools.product(((0, 1), (1, 0), (1, 2)), (0, {"value": 0})):
+            self.refuses(2, "does not judge",
+                         in_turn(op("put", value=old), op("cas", old=old, new=new, output=output)))
+        self.refuses(4, "does not judge", WRITE + pair("cas", [1, 2], result=0))
+        self.gives(OK, in_turn(PUT, op("cas", old=1, new=2, output={"value": 0, "ok": True})))
+        self.gives(OK, in_turn(PUT, op("cas", old=1, new=0, output=0),
+                               op("cas", old=0, new=2, output=2)))
+
+    def test_a_put_may_return_the_previous_value(self) -> None:
+        def puts(*results: Any) -> list[Record]:
+            return in_turn(*(op("put", value=new, output=old) for new, old in zip("abc", results)))
+        for missing in (None, ""):
+            self.gives(OK, puts(missing, "a", "b"))
+            self.refuses(1, "previous value", puts(missing, "a", missing))
+        self.refuses(1, "previous value", puts(None, "a", "a"))
+        call, answer = pair("write", 2)
+        self.gives(OK, [WRITE[0], {**WRITE[1], "value": None}, call, {**answer, "value": 1}])
+
+    def test_an_add_may_say_that_the_set_had_its_item(self) -> None:
+        def adds(*results: Any) -> list[Record]:
+            return in_turn(*(op("add", value="a", output=result) for result in results))
+        for yes, no in ((1, 0), (True, False)):
+            self.gives(OK, adds(yes, no), "--model", "set")
+            self.gives(OK, adds(yes, yes), "--model", "set")
+            self.refuses(1, "the set changed", adds(no), "--model", "set")
+            self.refuses(1, "the set changed", adds(yes, no, yes), "--model", "set")
+
+    def test_results_pass_just_if_some_order_has_them(self) -> None:
+        def fits(order: tuple[Record, ...], is_set: bool) -> bool:
+            there = False
+            for i, each in enumerate(order):
+                adds = each["op"] in ("add", "put", "append")
+                result = adds != there if is_set else there
+                if each.get("output", result) != result or any(
+                        later.get("return", 99) < each["call"] for later in order[i:]):
+                    return False
+                there = adds
+            return True
+
+        draw = random.Random(1)
+        for adding, removing in 60 * [("put", "delete"), ("append", "delete"), ("add", "remove")]:
+            is_set = adding == "add"
+            # The first one shows that the set's results are no acknowledgements.
+            history = [op(removing, value="a", output=False, call=0, **{"return": 0})]
+            for _ in range(5):
+                each = op(draw.choice((adding, removing)), value="a", call=draw.randrange(1, 9))
+                if draw.random() < 0.8:
+                    each["return"] = each["call"] + draw.randrange(5)
+                    if is_set or each["op"] == removing:
+                        each["output"] = not is_set or draw.random() < 0.6
+                history.append(each)
+            holds = any(fits(order, is_set) for order in itertools.permutations(history[1:]))
+            self.gives(OK if holds else BAD, history, "--model", "set" if is_set else "kv")
+
+
 class Outcomes(Case):
+    def test_an_unknown_outcome_may_have_a_result(self) -> None:
+        says = "but an unknown outcome"
+        self.refuses(4, says, WRITE + read(7, type="info"))
+        self.refuses(4, says, WRITE + read(None, type="info", result=7))
+        self.refuses(4, says, WRITE + pair("cas", [3, 2], type="info", swapped=True))
+        self.refuses(2, says, in_turn(PUT, op("get", output=7, status="unknown")))
+        for value in (None, 0, 1, "timed-out"):
+            self.gives(OK, WRITE + read(value, type="info"))
+        self.gives(OK, WRITE + pair("write", 2, type="info") + read(1, 1))
+
+    def test_a_history_needs_a_definite_outcome(self) -> None:
+        for history in (WRITE[:1], pair("write", 1, type="info"), pair("write", 1, type="fail"),
+                        in_turn({**PUT, "status": "timeout"}), [{**PUT, "call": 1}]):
+            for flags in ((), ("-q",), ("--json",)):
+                self.refuses(1, "nothing is checked", history, *flags)
+        self.gives(OK, in_turn(op("cas", old=1, new=2, swapped=False)))
+
     def test_an_unclear_outcome_passes_unless_it_decides(self) -> None:
         outcomes: list[Record] = [{"error": "not the leader"}, {"status": "error"},
                                   {"valid": False}]
@@ -291,9 +387,29 @@ class Times(Case):
         self.refuses(3, "sorted by time", timed(logs, *(f"2030-01-01T10:00:0{i}Z" for i in "3412")))
         self.refuses(3, "sorted by time",
                      timed(logs, *({"secs": 1, "nanos": i} for i in (3, 4, 1, 2))))
-        self.refuses(3, "seems to be before", timed(logs, *(f"10:00:0{i}.5" for i in "3412")))
+        self.refuses(3, "sorted by time", timed(logs, *(f"10:00:0{i}.5" for i in "3412")))
         self.gives(OK, timed(logs, *(f"10:00:0{i}.5" for i in "1234")))
         self.refuses(3, "have no time", timed(logs, 30, 40, None, 20))
+
+    def test_durations_compare_by_value(self) -> None:
+        logs = read(None, 1) + WRITE
+        for times in (("900µs", "950us", "1.2ms", "1.3 ms"), ("8s", "9s", "1m2.5s", "1h"),
+                      ("9:59:58", "9:59:59.5", "10:00:00", "10:00:01")):
+            self.gives(OK, timed(logs, *times))
+            self.refuses(3, "sorted by time", timed(logs, *times[2:], *times[:2]))
+
+    def test_other_notations_pass_only_as_rising_dates(self) -> None:
+        logs = read(None, 1) + WRITE
+        self.refuses(2, "may be before", timed(logs, "Feb 1", "Feb 2", "Jan 1", "Jan 2"))
+        self.gives(OK, timed(logs, *(f"2030/01/01 10:00:0{i} UTC" for i in "1234")))
+        self.refuses(3, "may be before", timed(logs, *(f"2030/01/01 10:00:0{i}" for i in "3412")))
+
+    def test_the_index_of_jepsen_is_an_order(self) -> None:
+        logs = read(None, 1) + WRITE
+        self.refuses(3, "sorted by index", timed(logs, 2, 3, 0, 1, name="index"))
+        self.refuses(3, "sorted by time", timed(timed(logs, 2, 3, 0, 1, name="index"), 3, 4, 1, 2))
+        for indices in ((0, 1, 2, 3), (0, 2, 1, 3), (1, 1, 0, 0), (None, 9, None, 4), (0, 9, 0, 4)):
+            self.gives(OK, timed(logs, *indices, name="index"))
 
     def test_calls_or_responses_alone_may_have_times(self) -> None:
         logs = read(None, 1) + WRITE

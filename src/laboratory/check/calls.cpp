@@ -42,7 +42,7 @@ bool mayBeClock(const Field& field) {
                                         "unix", "elapsed", "nano",  "micros", "millis"};
   constexpr std::string_view names[] = {"now", "date", "ns", "us", "ms", "tns", "tus", "tms"};
   return (std::ranges::any_of(parts, isPart) || std::ranges::contains(names, name)) &&
-         !isPart("timeout") && !isPart("deadline") && timestampOf(*field.value);
+         !isPart("timeout") && !isPart("deadline") && timeOfEvent(*field.value);
 }
 
 class CallReader {
@@ -100,7 +100,7 @@ class CallReader {
     // Both the calls and the new history are in memory for a while.
     const std::uint64_t made = calls_.all.size() * (sizeof(linear::Operation) + sizeof(Told));
     return made + calls_.values.bytes() + names_.bytes() + callers_.size() * 64 +
-           linear::bytesOf(calls_.all, calls_.others, calls_.times, times_);
+           linear::bytesOf(calls_.all, calls_.others, calls_.times, calls_.indices, times_);
   }
 
   // A record has at most one mistake, which is thrown as Unreadable.
@@ -142,13 +142,10 @@ class CallReader {
     } catch (const Unreadable& e) {
       mistakes_.add(e.mistake.at, "{}", e.mistake.message);
     }
-    if (times_.empty()) return;
     // Any history fits if nothing returns.
-    if (!hasReturn_ && dialect_.hasUnreadFields()) {
+    if (!times_.empty() && !hasReturn_ && dialect_.hasUnreadFields()) {
       mistakes_.add({calls_.all[0].told.callLine, 1},
                     "no operation has a time of return: expected it as \"return\"");
-    } else if (std::ranges::count(times_, endless, &Times::second) == std::ssize(times_)) {
-      calls_.warnings.emplace_back("No operation has a response, so any order fits.");
     }
     orderWhole();
   }
@@ -233,7 +230,10 @@ class CallReader {
     } else {
       responded(caller, record, fields, *type);
     }
-    if (events_ != event) noteTime(fields, type == EventType::Call ? Role::Call : Role::Return);
+    if (events_ == event) return;
+    noteTime(fields, type == EventType::Call ? Role::Call : Role::Return);
+    const Form* const index = record.find("index");
+    note(calls_.indices, index ? timestampOf(*index) : std::nullopt);
   }
 
   const Field* timeIn(Fields& fields, Role ownTime) {
@@ -247,21 +247,29 @@ class CallReader {
     return nullptr;
   }
 
-  // Gives the latest event its time.
   void noteTime(Fields& fields, Role ownTime) {
     const Field* const field = timeIn(fields, ownTime);
-    const std::optional<Timestamp> time = field ? timestampOf(*field->value) : std::nullopt;
+    const std::optional<Timestamp> time = field ? timeOfEvent(*field->value) : std::nullopt;
     if (field && !time) lookAtForeignTime(*field->value);
-    if (!time && calls_.times.empty()) return;
-    calls_.times.resize(events_, std::numeric_limits<Timestamp>::quiet_NaN());
-    if (time) calls_.times.back() = *time;
+    note(calls_.times, time);
   }
 
-  // Most notations of a time rise as texts do.
+  // Gives the latest event its time or its index.
+  void note(std::vector<Timestamp>& all, std::optional<Timestamp> time) const {
+    if (!time && all.empty()) return;
+    all.resize(events_, std::numeric_limits<Timestamp>::quiet_NaN());
+    if (time) all.back() = *time;
+  }
+
+  // Of the other notations, only dates that begin with the year rise as texts do.
   void lookAtForeignTime(const Form& time) {
-    if (time.text.empty() || std::exchange(foreignTime_, time.text) <= time.text) return;
+    const std::string& text = time.text;
+    if (text.empty()) return;
+    const std::string before = std::exchange(foreignTime_, text);
+    const bool isDate = text.find_first_not_of("0123456789") == 4 && text.find_first_of("-/") == 4;
+    if (before.empty() || before == text || (isDate && before < text)) return;
     calls_.doubts.add(Doubt::Kind::Open, time.at,
-                      "its time seems to be before that of the line above: expected a number or "
+                      "its time may be before that of the line above: expected a number or "
                       "such as 2030-01-31T14:05:00Z, or no times");
   }
 
@@ -331,21 +339,25 @@ class CallReader {
                  process, word, call.told.function, call.told.callLine);
     }
     caller.open = none;
-    if (type == EventType::Info) return;
-    const Form* const key = fields.read(Role::Key);
+    const Form* const key = type == EventType::Info ? nullptr : fields.read(Role::Key);
     if (key && valueOf(*key, calls_.values) != call.key) {
       unreadable(record.at,
                  "process {} is answered for the key {}, and has called {} on {} in line {}",
                  process, calls_.values.tell(valueOf(*key, calls_.values)), call.told.function,
                  calls_.values.tell(call.key), call.told.callLine);
     }
-    const Reply reply = type == EventType::Fail ? dialect_.replyOfFail(fields, call.function)
-                        : type == EventType::Ok
-                            ? dialect_.replyOfOk(fields, call.function)
-                            : dialect_.replyOf(fields, askedBy(call, caller.isApart), true);
+    const Reply reply = replyOf(fields, type, call, caller.isApart);
     call.isOkEvent = type == EventType::Ok;
     answer(call, record, reply);
     if (reply.ending != Ending::Unknown || !reply.others.empty()) call.response = events_++;
+  }
+
+  Reply replyOf(Fields& fields, EventType type, const Call& call, bool isApart) {
+    if (type == EventType::Ok) return dialect_.replyOfOk(fields, call.function);
+    if (type == EventType::Fail) return dialect_.replyOfFail(fields, call.function);
+    if (type != EventType::Info) return dialect_.replyOf(fields, askedBy(call, isApart), true);
+    const bool isEcho = told(fields.read(Role::Value)) == call.argument;
+    return dialect_.replyOfInfo(fields, call.function, isEcho);
   }
 
   Asked askedBy(const Call& call, bool isApart) const {

@@ -93,6 +93,14 @@ constexpr std::string_view mayTellFinding =
     "may say what this failed operation found: expected \"status\": not found or mismatch (in an "
     "event, the type ok with the value null, or \"error\": \"mismatch\"), or else no such field";
 
+// Whether false may say that there was nothing to change.
+bool mayBeIdle(Function function) {
+  return function == Function::Delete || function == Function::Add || function == Function::Remove;
+}
+
+// Whether the value of an operation with an unknown outcome is more than a word for that.
+bool isAnswer(const Form* value) { return !isZero(value) && !endingOfWord(*value); }
+
 bool hasCondition(Fields& fields) {
   const Field* const expected = fields.find(Role::Expected);
   return expected && !isZero(expected->value) && !mayBeAddress(*expected);
@@ -232,10 +240,7 @@ void Dialect::findOutcomeInOutput(Fields& fields, const Asked& asked) {
     } else if (asked.function == Function::CompareAndSet && isSwapResult(value)) {
       field.role = Role::Swapped;
     } else if (value.kind == Kind::Boolean) {
-      // For the others, false may say that there was nothing to change.
-      const bool mayBeIdle = asked.function == Function::Delete ||
-                             asked.function == Function::Add || asked.function == Function::Remove;
-      if (!mayBeIdle && !echoes) field.role = Role::Succeeded;
+      if (!mayBeIdle(asked.function) && !echoes) field.role = Role::Succeeded;
     } else if (isWord(value) && !value.text.empty() && !echoes) {
       if (endingOfWord(value) || (isResult && asked.function != Function::Append)) {
         field.role = Role::Status;
@@ -245,14 +250,16 @@ void Dialect::findOutcomeInOutput(Fields& fields, const Asked& asked) {
   }
 }
 
-const Form* Dialect::valueIn(std::vector<Fields>& maps, const Asked& asked) {
+const Form* Dialect::valueIn(std::vector<Fields>& maps, const Asked& asked, bool isStated) {
   Fields& inner = maps.back();
   const bool asks = isQuestion(asked.function);
   if (maps.size() > 1 && inner.has(Role::Value)) {
     if (asks) doubtRivals(inner, Role::Value);
     const Form* const value = inner.read(Role::Value);
     // One struct is the output of all functions, and most leave its number unset.
-    const bool isUnset = !asks && asked.function != Function::Append && value->text == "0";
+    const bool mayTell = asks || asked.function == Function::Append ||
+                         (asked.function == Function::CompareAndSet && !isStated);
+    const bool isUnset = !mayTell && value->text == "0";
     return isUnset ? nullptr : value;
   }
   if (asks) doubtRivals(inner, Role::Output);
@@ -271,6 +278,9 @@ void Dialect::setEnding(Reply& reply, const Ended& ended, Function function) {
   const bool isDenied = guess && ended.ending == Ending::Failed && guess->role > Role::Error;
   if (isDenied && !compares && !firstDenied_) firstDenied_ = guess->name->at;
   someNotDenied_ = someNotDenied_ || (!isDenied && !compares);
+  if (!guess && ended.ending == Ending::Unknown && isQuestion(function) && isAnswer(reply.value)) {
+    doubtUnknown(reply, reply.value->at);
+  }
   if (!guess) return;
   const bool hasValue = isQuestion(function) && !isZero(reply.value);
   const Ending other = hasValue ? Ending::Done : ended.other;
@@ -309,7 +319,8 @@ void Dialect::setUnreturned(Reply& reply, const Ended& ended, Function function,
 }
 
 void Dialect::lookAtFound(Reply& reply, const Form* found, Function function) {
-  if (!found || reply.ending != Ending::Done) return;
+  const bool differs = reply.ending == Ending::Mismatch && function == Function::CompareAndSet;
+  if (!found || (reply.ending != Ending::Done && !differs)) return;
   reply.success.hasFound = truthOf(*found);
   if (!isQuestion(function) || reply.success.hasFound != false) return;
   reply.ending = Ending::Absent;
@@ -336,7 +347,9 @@ Reply Dialect::replyOf(Fields& record, const Asked& asked, bool returned) {
     findOutcomeInOutput(map, asked);
     for (Field& field : map.all) fields.push_back(&field);
   }
-  Reply out{.value = valueIn(maps, asked), .version = readInnermost(maps, Role::Version)};
+  const Ended ended = endingOf(fields, asked.function);
+  Reply out{.value = valueIn(maps, asked, ended.success.isStated),
+            .version = readInnermost(maps, Role::Version)};
   if (numbersFunctions_ && asked.function == Function::Write && !isBlank(out.value) &&
       out.value->text != asked.written) {
     unreadable(out.value->at,
@@ -344,7 +357,6 @@ Reply Dialect::replyOf(Fields& record, const Asked& asked, bool returned) {
                "of each function");
   }
   const Form* const found = readInnermost(maps, Role::Found);
-  const Ended ended = endingOf(fields, asked.function);
   if (returned) {
     setEnding(out, ended, asked.function);
   } else {
@@ -367,7 +379,10 @@ const Form* Dialect::valueOfOk(Fields& record, Function function) {
   if (!isQuestion(function)) {
     const bool denies = (output.kind == Kind::Boolean && output.text == "false") ||
                         endingOfWord(output).value_or(Ending::Done) != Ending::Done;
-    return denies ? record.read(Role::Output) : value;
+    const bool counts = function == Function::CompareAndSet
+                            ? truthOf(output) == false
+                            : mayBeIdle(function) && truthOf(output).has_value();
+    return denies || counts ? record.read(Role::Output) : value;
   }
   if (!value) return record.read(Role::Output);
   if (isMap(&output) || endingOfWord(output) == Ending::Done || areEqual(*value, output)) {
@@ -389,7 +404,8 @@ Reply Dialect::replyOfOk(Fields& record, Function function) {
   Reply out{.value = valueOfOk(record, function), .success = {.isStated = true}};
   Field* const output = record.find(Role::Output);
   const bool compares = function == Function::CompareAndSet;
-  Fields inner = compares && output && isMap(output->value) ? Fields(*output->value) : Fields();
+  const bool opens = (compares || function == Function::Delete) && output && isMap(output->value);
+  Fields inner = opens ? Fields(*output->value) : Fields();
   std::vector<Field*> fields;
   for (Fields* const map : {&record, &inner}) {
     for (Field& field : map->all) {
@@ -399,7 +415,7 @@ Reply Dialect::replyOfOk(Fields& record, Function function) {
         doubt(out, field, findingIn(*field.value),
               "is in an event of the type ok: expected the type fail or info, or no error");
       } else {
-        lookAtDenial(out, field, function);
+        lookAtChange(out, field, function);
       }
     }
   }
@@ -411,8 +427,33 @@ Reply Dialect::replyOfOk(Fields& record, Function function) {
     out.ending = ended.ending;
     out.success = ended.success;
   }
-  lookAtFound(out, record.read(Role::Found), function);
+  lookAtFound(out, (inner.has(Role::Found) ? inner : record).read(Role::Found), function);
   return out;
+}
+
+// To Jepsen, such an event tells nothing. But a client that has a result may have got an answer.
+Reply Dialect::replyOfInfo(Fields& record, Function function, bool isEcho) {
+  Reply out{Ending::Unknown, isEcho ? nullptr : record.read(Role::Value)};
+  if (isZero(out.value)) out.value = record.read(Role::Output);
+  if (isMap(out.value) && !writesMaps_) out.value = Fields(*out.value).read(Role::Value);
+  // Other functions may have the text of an error there.
+  const bool reads = isQuestion(function) || function == Function::Transact;
+  if (out.value && !reads && out.value->kind != Kind::Number && out.value->kind != Kind::Boolean) {
+    out.value = nullptr;
+  }
+  const Form* const swapped = record.read(Role::Swapped);
+  if (isAnswer(out.value) || (swapped && truthOf(*swapped) == true)) {
+    doubtUnknown(out, record.all[0].name->at);
+  }
+  return out;
+}
+
+void Dialect::doubtUnknown(Reply& reply, Position at) {
+  const std::uint32_t doubt =
+      doubts_.add(Doubt::Kind::Accuses, at,
+                  "this operation has a result, but an unknown outcome: expected the outcome ok, "
+                  "or no result");
+  reply.others.push_back({doubt, Ending::Done});
 }
 
 // To Jepsen, a failed operation tells nothing. Its other fields may still say what it found.
@@ -439,11 +480,14 @@ Reply Dialect::replyOfFail(Fields& record, Function function) {
     const bool isFinding = found == Ending::Absent || found == Ending::Mismatch;
     if (isFinding && out.ending == Ending::Failed) doubt(out, field, found, mayTellFinding);
   }
+  lookAtFound(out, record.read(Role::Found), function);
   return out;
 }
 
-void Dialect::lookAtDenial(Reply& reply, const Field& field, Function function) {
-  if (reply.ending != Ending::Done || !deniesChange(field, function)) return;
+void Dialect::lookAtChange(Reply& reply, const Field& field, Function function) {
+  if (reply.ending != Ending::Done) return;
+  if (confirmsRemoval(field, function)) reply.success.hasFound = true;
+  if (!deniesChange(field, function)) return;
   doubt(
       reply, field, findingOf(function),
       "may say that nothing changed: expected \"status\": mismatch or not found, or no such field");
@@ -458,8 +502,8 @@ void Dialect::noteUnread(const Field& field, Reply& reply, Function function) {
                "the outcome as \"status\": ok, fail or unknown; rename or remove this field",
                text::quoted(field.name->text));
   }
-  if (deniesChange(field, function)) {
-    lookAtDenial(reply, field, function);
+  if (deniesChange(field, function) || confirmsRemoval(field, function)) {
+    lookAtChange(reply, field, function);
   } else if (field.value->kind == Kind::Boolean && reply.ending == Ending::Done &&
              !reply.success.isStated && !isDetail(field)) {
     doubt(reply, field, function == Function::CompareAndSet ? Ending::Mismatch : Ending::Failed,

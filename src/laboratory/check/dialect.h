@@ -53,6 +53,8 @@ class Dialect {
   Reply replyOfOk(Fields& record, linear::Function function);
   // The reply of an event of the type fail.
   Reply replyOfFail(Fields& record, linear::Function function);
+  // The reply of an event of the type info. `isEcho`: its value is that of the call.
+  Reply replyOfInfo(Fields& record, linear::Function function, bool isEcho);
   // Remembers the names of the fields that were read.
   void noteNames(const Fields& fields);
 
@@ -64,13 +66,14 @@ class Dialect {
   const Form* functionOfNumber(Fields& input, const Form& number);
   void openOutputs(std::vector<Fields>& maps, const Asked& asked);
   void findOutcomeInOutput(Fields& fields, const Asked& asked);
-  const Form* valueIn(std::vector<Fields>& maps, const Asked& asked);
+  const Form* valueIn(std::vector<Fields>& maps, const Asked& asked, bool isStated);
   const Form* valueOfOk(Fields& record, linear::Function function);
   void setEnding(Reply& reply, const Ended& ended, linear::Function function);
   void setUnreturned(Reply& reply, const Ended& ended, linear::Function function, Position at);
   void lookAtFound(Reply& reply, const Form* found, linear::Function function);
-  void lookAtDenial(Reply& reply, const Field& field, linear::Function function);
+  void lookAtChange(Reply& reply, const Field& field, linear::Function function);
   void noteUnread(const Field& field, Reply& reply, linear::Function function);
+  void doubtUnknown(Reply& reply, Position at);
   void doubtArguments(Fields& fields, const Form* key);
   void doubtRivals(Fields& fields, Role role);
   // Notes that the field may give the reply another ending.

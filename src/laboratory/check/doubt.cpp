@@ -66,8 +66,10 @@ std::vector<linear::Operation> inOtherReading(const std::vector<linear::Operatio
   std::ranges::stable_sort(out, {}, &Operation::call);
   out.erase(std::ranges::unique(out, {}, &Operation::call).begin(), out.end());
   std::erase_if(out, [](const Operation& its) { return its.outcome == linear::Outcome::NotDone; });
-  for (const Doubt* doubt : doubts) {
-    if (!doubt->placeOfEvent.empty()) renumber(out, doubt->placeOfEvent);
+  for (const Doubt* doubt : doubts | std::views::reverse) {
+    if (doubt->placeOfEvent.empty()) continue;
+    renumber(out, doubt->placeOfEvent);
+    break;  // a reading has one order
   }
   std::ranges::sort(out, {}, &Operation::call);
   return out;

@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <format>
 #include <map>
+#include <optional>
+#include <ranges>
 #include <set>
 
 #include "check/reading.h"
@@ -34,20 +36,30 @@ class GapFinder {
       if (history_.keyed) lookAtKey(call);
       if (call.argument == untold) lookAtMissingValue(call, operation);
       if (call.outcome == linear::Outcome::Mismatch) lookAtMismatch(call, operation);
-      if (call.ending != Ending::Done) continue;
-      if (isQuestion(call.function)) {
-        lookAtAnswer(call, operation);
-      } else if (call.function == Function::Transact) {
-        lookAtSteps(call, operation);
-      } else if (saysMore(call, operation)) {
-        doubtResult(call, operation);
-      } else if (call.function == Function::Delete && mayHaveMissed(call)) {
-        doubtDelete(call, operation);
-      }
+      if (call.function == Function::CompareAndSet) lookAtFound(call, operation);
+      if (call.ending == Ending::Done) lookAtSuccess(call, operation);
     }
   }
 
  private:
+  void lookAtSuccess(const Call& call, const Operation& operation) {
+    if (isQuestion(call.function)) return lookAtAnswer(call, operation);
+    if (call.function == Function::Transact) return lookAtSteps(call, operation);
+    if (call.function == Function::Write && writesTellOld_) return lookAtOldValue(call, operation);
+    if (setTellsChanges_ && truthIn(call).has_value()) return lookAtChange(call, operation);
+    if (saysMore(call, operation)) return doubtResult(call, operation);
+    if (call.function == Function::Delete) lookAtDelete(call, operation);
+  }
+
+  // Whether any call that has succeeded has this property.
+  template <class Property>
+  bool anySuccess(Property property) const {
+    return std::ranges::any_of(std::views::zip(calls_, history_.operations), [&](const auto& both) {
+      const auto& [call, operation] = both;
+      return call.ending == Ending::Done && property(call, operation);
+    });
+  }
+
   bool isOf(ObjectKind kind) const { return history_.model->kind == kind; }
   void open(std::uint32_t line, std::string sentence) {
     history_.doubts.add(Doubt::Kind::Open, {line, 1}, std::move(sentence));
@@ -156,6 +168,51 @@ class GapFinder {
     return call.success.hasFound == false && !readsTellFound_;
   }
 
+  void lookAtDelete(const Call& call, Operation operation) {
+    if (mayHaveMissed(call)) return doubtDelete(call, operation);
+    if (truthIn(call) != true && call.success.hasFound != true) return;
+    operation.expected = values_.atom("true");  // the model then requires the key
+    reread(call.endLine, operation,
+           "this delete may say that its key existed: expected \"status\": ok instead of its "
+           "result, if it only succeeded");
+  }
+
+  void lookAtFound(const Call& call, Operation operation) {
+    const std::optional<bool> found = call.success.hasFound;
+    const bool differs = call.outcome == linear::Outcome::Mismatch;
+    if (!found || (*found ? !differs : casLeavesFoundUnset_ && !casTellsFound_)) return;
+    operation.expected = nil;
+    if (!*found) {
+      operation.function = Function::Read;
+      operation.outcome = linear::Outcome::Ok;
+      operation.argument = operation.result = nil;
+      operation.version = untold;
+    }
+    reread(call.endLine, operation,
+           "this cas may say whether its key exists: expected \"status\": ok, mismatch or not "
+           "found instead of that field");
+  }
+
+  void lookAtOldValue(const Call& call, Operation operation) {
+    if (call.result == untold) return;
+    const bool isMissing = isZeroValue(call.result) && !keysWithZero_.contains(call.key) &&
+                           call.result != history_.traits.initial;
+    operation.function = Function::CompareAndSet;
+    operation.expected = isMissing ? nil : call.result;
+    reread(call.endLine, operation,
+           std::format("the result of this {} may be the previous value: expected that, the value "
+                       "of the call or none, and any failure as the outcome",
+                       call.told.function));
+  }
+
+  void lookAtChange(const Call& call, Operation operation) {
+    operation.expected = values_.atom("true");  // the model then judges the outcome
+    if (truthIn(call) == false) operation.outcome = linear::Outcome::Mismatch;
+    reread(call.endLine, operation,
+           "the result may say whether the set changed: expected that or no result, and any "
+           "failure as the outcome");
+  }
+
   void lookAtSteps(const Call& call, const Operation& operation) {
     const auto asked = values_.items(operation.argument);
     for (std::size_t i = 0; i < asked.size(); ++i) {
@@ -175,12 +232,21 @@ class GapFinder {
   }
 
   bool isNo(ValueId value) const { return bareText(value) == "false" || bareText(value) == "0"; }
+  // The result as yes or no. In a set, it may be an echo instead.
+  std::optional<bool> truthIn(const Call& call) const {
+    if (call.isOkEvent && call.result == call.argument) return std::nullopt;
+    return truthOf(wordOf(call.result));
+  }
 
   // Whether the result of a change is more than an echo, an acknowledgement, or what the model
   // judges.
   bool saysMore(const Call& call, const Operation& operation) const {
     ValueId result = call.result;
     if (result == untold || result == call.argument) return false;
+    // A zero may be a mismatch, even if it is also the old or the new value.
+    if (call.function == Function::CompareAndSet && isNo(result) && !casTellsValues_) {
+      return !call.success.hasSwapped();
+    }
     const bool isNumbered = isOf(ObjectKind::Log) || isOf(ObjectKind::Versioned);
     if (isNumbered && values_.isList(result) && values_.items(result).size() == 2) {
       result = values_.items(result)[1];
@@ -257,6 +323,26 @@ class GapFinder {
   const bool deletesTellFound_ = std::ranges::any_of(calls_, [](const Call& call) {
     return call.function == Function::Delete && call.success.hasFound == true;
   });
+  const bool casTellsFound_ = std::ranges::any_of(calls_, [](const Call& call) {
+    return call.function == Function::CompareAndSet && call.success.hasFound == true;
+  });
+  // A cas that replaces a value and finds no key shows that only reads use the field.
+  const bool casLeavesFoundUnset_ =
+      readsTellFound_ && anySuccess([](const Call& call, const Operation& operation) {
+        return operation.expected != nil && call.success.hasFound == false;
+      });
+  const bool casTellsValues_ = anySuccess([this](const Call& call, const Operation&) {
+    return call.function == Function::CompareAndSet && values_.countOf(call.result) > 1u;
+  });
+  const bool writesTellOld_ =
+      (isOf(ObjectKind::Register) || isOf(ObjectKind::KeyValue)) &&
+      anySuccess([this](const Call& call, const Operation& operation) {
+        return call.function == Function::Write && saysMore(call, operation);
+      });
+  const bool setTellsChanges_ =
+      isOf(ObjectKind::Set) && anySuccess([this](const Call& call, const Operation& operation) {
+        return !isQuestion(call.function) && isNo(call.result) && saysMore(call, operation);
+      });
   std::set<ValueId> keysWithZero_ = {};
   std::set<ValueId> keys_ = {};
   std::map<std::string, ValueId> spellings_ = {};

@@ -165,6 +165,12 @@ Judgement judge(const History& history, const JudgeOptions& options) {
   const auto begin = steady_clock::now();
   search(options, memory, begin, history.traits, out);
   if (!options.interrupted()) Rereader(options, memory, begin, out).settle();
+  const auto isOpen = [](const Operation& its) { return its.outcome == linear::Outcome::Unknown; };
+  if (!out.refusal && std::ranges::all_of(history.operations, isOpen)) {
+    out.refusal = Mistake{{history.told.empty() ? 1 : history.told[0].callLine, 1},
+                          "each operation failed or has an unknown outcome, so nothing is checked: "
+                          "expected one that succeeded; did the clients reach the system?"};
+  }
   out.interrupted = options.interrupted();
   if (out.interrupted || out.refusal || options.firstAlone) return out;
   // An explanation may take some time, even if the search had little.

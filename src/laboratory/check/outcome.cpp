@@ -225,6 +225,12 @@ bool deniesChange(const Field& field, Function function) {
              : function == Function::Delete && containsOneOf(name, signsOfRemoval);
 }
 
+bool confirmsRemoval(const Field& field, Function function) {
+  return function == Function::Delete && field.role == Role::Other &&
+         truthOf(*field.value) == true &&
+         containsOneOf(plainName(field.name->text), signsOfRemoval);
+}
+
 bool isDetail(const Field& field) {
   return isOneOf(plainName(field.name->text), "retried isretry forwarded cached local final");
 }

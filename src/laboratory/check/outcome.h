@@ -54,6 +54,8 @@ Ended endingOf(std::span<Field* const> fields, linear::Function function);
 bool mayTellOutcome(const Field& field);
 // Whether a field without a role says that a compare-and-set or a delete changed nothing.
 bool deniesChange(const Field& field, linear::Function function);
+// Whether a field without a role says that a delete found its key.
+bool confirmsRemoval(const Field& field, linear::Function function);
 // Whether a field is known to tell how an operation was served, and not how it ended.
 bool isDetail(const Field& field);
 // Whether a status is the word "error", or an HTTP status from 400 on.

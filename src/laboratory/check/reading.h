@@ -132,8 +132,9 @@ struct Calls {
   std::vector<std::string> warnings = {};
   Doubts doubts = {};
   std::vector<OtherEnding> others = {};
-  std::vector<Timestamp> times = {};  // of the events, if any line has one; NaN: none
-  bool tooLarge = false;              // for HistoryOptions::bytes: calls are missing
+  std::vector<Timestamp> times = {};    // of the events, if any line has one; NaN: none
+  std::vector<Timestamp> indices = {};  // the same for Jepsen's :index
+  bool tooLarge = false;                // for HistoryOptions::bytes: calls are missing
 };
 
 // Reads all calls of a file, or reports its mistakes.
@@ -142,7 +143,8 @@ Calls readCalls(Bytes& bytes, const HistoryOptions& options, MistakeList& mistak
 // Turns the calls into a history.
 History meaningOf(Calls calls, const HistoryOptions& options, MistakeList& mistakes);
 
-// Adds a doubt for times that contradict the order of the lines. Requires the keys of the calls.
+// Adds doubts for times and indices that contradict the order of the lines. Requires the keys of
+// the calls.
 void doubtOrder(const Calls& calls, Doubts& doubts);
 // Adds doubts about values and keys. `calls` has the call of each operation.
 void doubtGaps(History& history, const std::vector<Call>& calls);

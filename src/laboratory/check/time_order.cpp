@@ -2,10 +2,12 @@
 // because a client reads the clock before it gets to write its line.
 #include <algorithm>
 #include <cmath>
+#include <format>
 #include <map>
 #include <numeric>
 #include <ranges>
 #include <tuple>
+#include <utility>
 
 #include "check/reading.h"
 
@@ -23,15 +25,16 @@ struct TimedEvent {
 using TimedEvents = std::vector<TimedEvent>;
 
 // The events of each key, in the order of their lines.
-std::map<linear::ValueId, TimedEvents> eventsByKey(const Calls& calls) {
+std::map<linear::ValueId, TimedEvents> eventsByKey(const Calls& calls,
+                                                   const std::vector<Timestamp>& times) {
   std::map<linear::ValueId, TimedEvents> out;
   for (const Call& call : calls.all) {
     TimedEvents& events = out[call.key];
-    const Timestamp called = calls.times[call.call];
+    const Timestamp called = times[call.call];
     events.push_back({called, false, call.call, call.told.callLine, called});
     if (call.response == linear::never) continue;
     // A clock may jump back, but no response comes before its call.
-    const Timestamp answered = calls.times[call.response];
+    const Timestamp answered = times[call.response];
     events.back().bound = std::isnan(called) ? answered : called;
     events.push_back({answered < called ? called : answered, true, call.response, call.endLine,
                       std::fmax(called, answered)});
@@ -66,32 +69,58 @@ void placeByTime(const TimedEvents& events, std::vector<std::uint32_t>& placeOfE
 
 bool hasTime(Timestamp time) { return !std::isnan(time); }
 
-}  // namespace
+// Whether each event has an index of its own. That of an operation or of a log entry repeats.
+bool numbersEvents(const Calls& calls) {
+  if (calls.indices.empty()) return false;
+  bool inBoth = false;
+  Timestamp latest = endless;
+  for (const Call& call : calls.all) {
+    const Timestamp called = calls.indices[call.call];
+    if (std::exchange(latest, called) == called) return false;
+    if (call.response == linear::never) continue;
+    const Timestamp answered = calls.indices[call.response];
+    if (called == answered) return false;
+    inBoth = inBoth || (hasTime(called) && hasTime(answered));
+  }
+  return inBoth;
+}
 
-void doubtOrder(const Calls& calls, Doubts& doubts) {
-  auto told = calls.times | std::views::filter(hasTime);
+// `name` is that of the field, and `remedy` is for lines in the right order.
+void doubtOrderBy(const Calls& calls, const std::vector<Timestamp>& times, std::string_view name,
+                  std::string_view remedy, Doubts& doubts) {
+  auto told = times | std::views::filter(hasTime);
   if (std::ranges::is_sorted(told)) return;
-  for (const auto& [key, events] : eventsByKey(calls)) {
+  for (const auto& [key, events] : eventsByKey(calls, times)) {
     const TimedEvent* const first = firstContradiction(events);
     if (!first) continue;
     const Position at = {first->line, 1};
     if (!std::ranges::all_of(events, hasTime, &TimedEvent::time)) {
       doubts.add(Doubt::Kind::Open, at,
-                 "its time is before that of a line above, and other lines have no time: expected "
-                 "a time in each line and the lines sorted by it, or no times");
+                 std::format("its {0} is before that of a line above, and other lines have no {0}: "
+                             "expected one in each line and the lines sorted by it, or none",
+                             name));
       continue;
     }
     Doubt& doubt = doubts.all[doubts.add(
         Doubt::Kind::Either, at,
-        "its time is before that of a line above: expected the lines sorted by time; if their "
-        "order is right and the clocks are not, remove the times")];
+        std::format("its {0} is before that of a line above: expected the lines sorted by {0}; if "
+                    "their order is right{1}",
+                    name, remedy))];
     doubt.firstOfKey.emplace(key, at);
     if (doubt.placeOfEvent.empty()) {
-      doubt.placeOfEvent.resize(calls.times.size());
+      doubt.placeOfEvent.resize(times.size());
       std::ranges::iota(doubt.placeOfEvent, 0u);
     }
     placeByTime(events, doubt.placeOfEvent);
   }
+}
+
+}  // namespace
+
+void doubtOrder(const Calls& calls, Doubts& doubts) {
+  doubtOrderBy(calls, calls.times, "time", " and the clocks are not, remove the times", doubts);
+  if (!numbersEvents(calls)) return;
+  doubtOrderBy(calls, calls.indices, "index", ", remove the indices", doubts);
 }
 
 }  // namespace raft::check

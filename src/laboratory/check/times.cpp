@@ -1,8 +1,11 @@
 #include "check/times.h"
 
+#include <algorithm>
 #include <charconv>
+#include <cmath>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace raft::check {
 namespace {
@@ -37,6 +40,27 @@ std::optional<Timestamp> timestampOf(const Form& form) {
   Timestamp time = 0;
   const auto [at, error] = std::from_chars(text.data(), end, time);
   return error == std::errc() && at == end ? std::optional(time) : std::nullopt;
+}
+
+std::optional<Timestamp> timeOfEvent(const Form& form) {
+  if (const std::optional<Timestamp> time = timestampOf(form)) return time;
+  using Unit = std::pair<std::string_view, Timestamp>;
+  constexpr Unit units[] = {{"ns", 1},  {"us", 1e3}, {"µs", 1e3}, {"μs", 1e3}, {"ms", 1e6},
+                            {"s", 1e9}, {"", 1e9},   {":", 1e9},  {"m", 60e9}, {"h", 3600e9}};
+  if (form.text.empty()) return std::nullopt;
+  Timestamp sum = 0;
+  for (std::string_view rest = form.text; !rest.empty();) {
+    Timestamp number = 0;
+    const auto [at, error] = std::from_chars(rest.data(), rest.data() + rest.size(), number);
+    rest.remove_prefix(static_cast<std::size_t>(at - rest.data()));
+    const std::string_view name = rest.substr(0, rest.find_first_of("0123456789"));
+    const Unit* const unit = std::ranges::find(
+        units, name.substr(name.size() > 1 && name[0] == ' ' ? 1 : 0), &Unit::first);
+    if (error != std::errc() || unit == std::end(units)) return std::nullopt;
+    sum = (sum + number * unit->second) * (name == ":" ? 60 : 1);
+    rest.remove_prefix(name.size());
+  }
+  return std::round(sum);
 }
 
 Timestamp timeOfCall(const Form& form) {
