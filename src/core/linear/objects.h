@@ -62,7 +62,7 @@ struct Operation {
   // The value to write, append, set, add or enqueue, or the position to read (nil: all). Of a
   // transaction: the steps of the call, each [function key value] with r, w or append.
   ValueId argument = nil;
-  // By a compare-and-set. Of a write to a versioned register: the version that it requires, if any.
+  // By a cas. Of a versioned write: its version, if any. Else any value: it says if it took effect.
   ValueId expected = nil;
   // The value read or dequeued. Of an append: its position in a log, or the whole new value. Of a
   // transaction: its steps with the values read.
