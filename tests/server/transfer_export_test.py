@@ -52,6 +52,12 @@ class Sizes(ExportTest):
         for index in range(300):
             self.expect_copy(member, "LINDEX", "jobs", index)
 
+    def test_the_same_for_a_user_of_one_database(self):
+        member = self.with_jobs(300, 10_000, "--max-request", "1MiB")
+        member.call("ACL", "SETUSER", "team", "on", ">secret", "~*", "+@all", "-@admin", "db=9")
+        login = f"redis://team:secret@127.0.0.1:{member.port}"
+        self.expect(run("export", "--databases", "0:9", self.file, login), 0, "Wrote 1 key")
+
     def test_elements_and_names_that_fill_a_request(self):
         member, name = self.single(*PATIENT, "--max-request", "1MiB"), "n" * 1000
         pipeline(member.client(), [("XADD", "log", "*", "f", "x" * (MIB - 51)),
@@ -93,15 +99,15 @@ class Room(ExportTest):
         member = self.single(*PATIENT)
         fill(member, 10_000)
         self.back_up(member)
-        for policy in ("noeviction", "allkeys-lru"):
-            new = self.redis("--maxmemory-policy", policy)
-            fill(new, 100, databases=(1,))
-            new.call("CONFIG", "SET", "maxmemory", used(new) + 2 * MIB)
-            self.expect(self.undo(new), 1, "does not fit", REMOVED)
-            self.assertEqual(list(new.info("keyspace")), ["db1"])
-            self.assertEqual(new.info("stats")["evicted_keys"], "0")
-            new.call("CONFIG", "SET", "maxmemory", used(new) + 20 * MIB)
-            self.expect(self.undo(new), 0, "Wrote 10000 keys")
+        new = self.redis("--maxmemory-policy", "allkeys-lru")
+        fill(new, 100, databases=(1,))
+        new.call("CONFIG", "SET", "maxmemory", used(new) + 2 * MIB)
+        self.expect(self.undo(new), 2, "could evict other keys", "Nothing was written")
+        new.call("CONFIG", "SET", "maxmemory-policy", "noeviction")
+        self.expect(self.undo(new), 1, "does not fit", REMOVED)
+        self.assertEqual(list(new.info("keyspace")), ["db1"])
+        new.call("CONFIG", "SET", "maxmemory", used(new) + 20 * MIB)
+        self.expect(self.undo(new), 0, "Wrote 10000 keys")
 
 
 class Meanwhile(ExportTest):
@@ -122,6 +128,13 @@ class Meanwhile(ExportTest):
         intrude = once(FIRST_PUSH, lambda: in_database(new, 9, ("SET", "theirs", 1)))
         self.expect(self.undo(Relay(self, new, edit=intrude)), 1, "have added 1 key")
         self.assertEqual(in_database(new, 9, ("KEYS", "*")), ["theirs"])
+
+    def test_the_job_of_another_client_in_an_exported_list_stays(self):
+        self.with_jobs(7000, 1000)
+        new = self.redis()
+        intrude = once(FIRST_PUSH, lambda: in_database(new, 9, ("LPUSH", "jobs", "theirs")))
+        self.expect(self.undo(Relay(self, new, edit=intrude)), 1, "save its data", "FLUSHDB")
+        self.assertEqual(in_database(new, 9, ("LINDEX", "jobs", 0)), "theirs")
 
     def test_it_cleans_up_over_a_new_connection(self):
         member, new = self.single(*PATIENT), self.redis()

@@ -5,6 +5,7 @@ import hashlib
 from server.support.rescue import inspected, run
 from server.support.servers import Client
 from server.support.transfer import TransferTest, fill, pipeline, url
+from support.process import until
 
 COPIED = {"shop": "on >secret >second ~shop:* %R~key:* &news +@all -@dangerous -geoadd",
           "reader": "on >secret ~* +@read +@connection +info +acl|list",
@@ -120,6 +121,24 @@ class Users(TransferTest):
         self.expect(run("import", url(member), self.file), 0, "store version 6")
         self.assertEqual(self.restored().call("ACL", "LIST"), member.call("ACL", "LIST"))
 
+    def test_keys_that_the_patterns_of_the_user_hide_are_missed(self):
+        member = self.single()
+        member.call("MSET", "a:1", 1, "b:1", 1, "b:2", 1)
+        member.call("ACL", "SETUSER", "team", "on", ">secret", "~a:*", "+@all")
+        login = f"redis://team:secret@127.0.0.1:{member.port}"
+        self.expect(run("import", "--no-users", login, self.file), 3, "lacks 2 keys", "patterns")
+
+    def test_an_import_redelivers_unless_its_source_has_that_off(self):
+        member = self.single()
+        member.call("SET", "a", 1)
+        member.call("CONFIG", "SET", "redelivery", "no")
+        for source, setting in ((self.source(), "yes"), (member, "no")):
+            self.expect(run("import", url(source), self.file), 0)
+            copy = self.restored()
+            until(lambda copy=copy: int(copy.info()["raft_version"]) >= 7, "version 7")
+            copy.call("SET", "b", 1)
+            self.assertEqual(copy.call("CONFIG", "GET", "redelivery")[1], setting)
+
     def test_users_beyond_the_limit_are_named(self):
         old = self.redis()
         pipeline(old.client(), [("ACL", "SETUSER", f"u{n:04}") for n in range(1025)])
@@ -140,7 +159,7 @@ class Users(TransferTest):
         self.back_up(member)
         pipeline(new.client(), [("FLUSHALL",), ("ACL", "SETUSER", "shop", "off")])
         self.expect(run("export", self.file, url(new)), 3, "Not copied: user 'team'",
-                    "lacks 1 user", "a user 'shop' already")
+                    "lacks 2 users", "a user 'shop' already")
         self.assertEqual({outcomes(new, name, "secret") for name in ("team", "shop")},
                          {"-WRONGPASS"})
 

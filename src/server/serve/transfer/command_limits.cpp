@@ -36,7 +36,10 @@ std::uint64_t probeWordBytes(Remote& remote, std::uint64_t most) {
 
 CommandLimits CommandLimits::of(Remote& remote, const RemoteInfo& info) {
   const std::uint64_t most = info.isOfRaftlab() ? maxRequestBytes : redis::maxRedisStringBytes;
-  const std::optional<std::uint64_t> told = sizeSetting(remote, "proto-max-bulk-len");
+  const std::optional<std::uint64_t> told =
+      text::parseCount(info.field("raftlab_max_request")).or_else([&] {
+        return sizeSetting(remote, "proto-max-bulk-len");
+      });
   const std::uint64_t word = told ? *told : probeWordBytes(remote, most);
   if (info.isOfRaftlab()) return {word, word, "--max-request"};
   // That buffer also holds the beginning of the next commands.

@@ -6,6 +6,7 @@
 
 #include "redis/commands/command.h"
 #include "runtime/system.h"
+#include "serve/transfer/differences.h"
 #include "serve/transfer/item_checker.h"
 #include "serve/transfer/user_writer.h"
 #include "text/text.h"
@@ -48,8 +49,14 @@ Outcome ExportJob::run() {
   requireEmptyTarget();
   requireLogin();
   plan();
-  write();
-  check();
+  try {
+    write();
+    check();
+  } catch (const Difference&) {
+    remote_.settle();
+    hasForeignWrites_ = remote_.info().count("evicted_keys") == info_.count("evicted_keys");
+    throw;
+  }
   const std::uint64_t refused =
       choice_.empty() ? writeUsers(remote_, backup_.users(), createdUsers_, progress_) : 0;
   progress_.erase();
@@ -85,6 +92,13 @@ void ExportJob::requireEmptyTarget() {
     throw Failure(std::format("{} has {}, so nothing was written. Name an empty server, or empty "
                               "databases with --databases.",
                               remote_.address(), text::counted(info_.keys(), "key")),
+                  exitBadInput);
+  }
+  // Nobody can tell what a command will take in Redis, and it evicts before it reports.
+  if (!info_.isOfRaftlab() && evictsKeys(info_) && info_.keys() > 0) {
+    throw Failure(remote_.address() +
+                      " could evict other keys for the copy. Run `CONFIG SET maxmemory-policy "
+                      "noeviction` there for the time of the export.",
                   exitBadInput);
   }
   for (const auto& [from, to] : choice_) {
@@ -176,7 +190,10 @@ void ExportJob::write() {
     pipeline_.send(command, [this, verb = command[0], item = current](const RespReply& reply) {
       // A hash whose fields all expire is gone before its RENAME. The check judges that.
       if (!reply.isError() || reply.text == redis::noSuchKey) return;
-      remote_.refuses(verb + " for the " + describeKey(remote_.database(), item->key()), reply);
+      const std::string key = describeKey(remote_.database(), item->key());
+      if (reply.errorCode() == "WRONGTYPE")
+        throw Difference("The " + key + " has got another type.");
+      remote_.refuses(verb + " for the " + key, reply);
     });
   });
   visit([&](redis::DatabaseIndex database, redis::ItemPointer item) {
@@ -247,6 +264,8 @@ std::string ExportJob::summary() const {
 // remain.
 std::string ExportJob::undo() {
   if (begunKeys_ == 0 && createdUsers_.empty()) return "Nothing was written.";
+  if (hasForeignWrites_)
+    return describeLeftovers("Another client has written under the same names: save its data.");
   progress_.ignoreStop();
   if (isStopRequested()) progress_.note("Removing what was written. A second signal leaves it.");
   std::string problem;
@@ -270,7 +289,7 @@ std::string ExportJob::undo() {
   return describeLeftovers(problem);
 }
 
-// It names each key, so those of other clients stay. Returns how many the databases have then.
+// It names each key, so keys with other names stay. Returns how many the databases have then.
 std::uint64_t ExportJob::removeWritten() {
   for (const std::string& name : createdUsers_) remote_.call({"ACL", "DELUSER", name});
   if (countLeftovers() == 0) return 0;  // a target that has refused all writes refuses DEL, too

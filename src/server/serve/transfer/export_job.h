@@ -72,6 +72,7 @@ class ExportJob {
   std::uint64_t begunKeys_ = 0;
   std::set<redis::DatabaseIndex> begunDatabases_ = {};
   Words createdUsers_ = {};
+  bool hasForeignWrites_ = false;  // a deletion by name could take another client's data
 };
 
 }  // namespace raft::serve::transfer

@@ -26,6 +26,11 @@ struct Failure : std::runtime_error {
   int exitCode;
 };
 
+// A key at the server is not as it should be.
+struct Difference : Failure {
+  using Failure::Failure;
+};
+
 // Returns the value of a result, or throws its error.
 auto require(auto result, int exitCode = exitFailure) {
   if (!result) throw Failure(result.error().message, exitCode);

@@ -74,6 +74,7 @@ Outcome ImportJob::run() {
   snapshot ? readSnapshot(*snapshot) : readKeys(before.info);
   totals_ = items_.sort();
   if (!snapshot) requireStillSource(before);
+  if (!snapshot && before.info.isOfRaftlab()) noteHiddenKeys(before.info);
   const std::string gaps = describeGaps();
   if (!gaps.empty() && options_.replacesBackup) {
     throw Failure(
@@ -94,6 +95,9 @@ void ImportJob::readSettings(const SourceState& source) {
   extras_.users = users.copied;
   usersLeftOut_ = users.leftOut;
   extras_.settings.keyspaceEvents = readKeyspaceEvents(remote_, progress_);
+  // Data with a lower revision counts as a new cluster's, which gets redelivery.
+  if (source.info.isOfRaftlab() && remote_.setting("redelivery") == "no")
+    head_.revision = redis::firstSharedRevision;
   noteDifferences(remote_, source.info, source.stats, progress_);
   if (extras_.hasExtras()) version_ = 2;
   if (!extras_.users.isUnused()) version_ = versionFor(extras_.users).value;
@@ -151,6 +155,13 @@ void ImportJob::leaveOut(const std::string& what, std::string_view reason, std::
   keysLeftOut_ += keys;
   if (++named_ <= maxNamedKeys) progress_.note(std::format("Skipped: {}: {}.", what, reason));
   if (named_ == maxNamedKeys + 1) progress_.note("Further skipped keys are only counted.");
+}
+
+// The SCAN of Raftlab lists only the user's keys. Its log has stood still, so none has expired.
+void ImportJob::noteHiddenKeys(const RemoteInfo& info) {
+  const std::uint64_t hidden = info.keys() - std::min(info.keys(), totals_.keys + keysLeftOut_);
+  if (hidden == 0) return;
+  leaveOut(text::counted(hidden, "key"), "the user's key patterns hide them", hidden);
 }
 
 // A trial beside the application fails here, and still tells what the data needs.

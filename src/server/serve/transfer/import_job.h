@@ -36,6 +36,7 @@ class ImportJob {
   void readOne(redis::DatabaseIndex number, const RemoteInfo::Database& database);
   void add(redis::DatabaseIndex number, redis::ItemPointer item);
   void leaveOut(const std::string& what, std::string_view reason, std::uint64_t keys);
+  void noteHiddenKeys(const RemoteInfo& info);
   void requireStillSource(const SourceState& before);
   void checkCopy();
 
@@ -50,7 +51,7 @@ class ImportJob {
   const Options options_;
   Progress& progress_;
   ServerClock clock_;
-  const redis::Keyspace::Frozen head_;  // every database begins with it
+  redis::Keyspace::Frozen head_;  // every database begins with it
   SortedItems items_;
   SortedItems::Totals totals_ = {};
   redis::Dataset::Frozen extras_ = {};  // has only the users and the settings

@@ -81,9 +81,9 @@ void ItemChecker::finish() {
 void ItemChecker::judgeDifferences() {
   const auto [subject, excusedFrom] = std::exchange(difference_, {});
   if (!subject.item || excusedFrom <= clock_.now()) return;
-  throw Failure(std::format("The {} of {} is missing or has changed. {}",
-                            describeKey(subject.database, subject.item->key()), remote_.address(),
-                            advice_));
+  throw Difference(std::format("The {} of {} is missing or has changed. {}",
+                               describeKey(subject.database, subject.item->key()),
+                               remote_.address(), advice_));
 }
 
 void ItemChecker::askAbout(Subject subject) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <format>
+#include <ranges>
 
 #include "serve/transfer/limits.h"
 #include "text/text.h"
@@ -26,6 +27,20 @@ RespReply createUser(Remote& remote, const redis::acl::User& user, Words& create
   return reply;
 }
 
+// Takes the reply to ACL LIST. Redis may list the rules for commands in another form.
+bool listsAlike(const RespReply& list, const redis::acl::User& user) {
+  return std::ranges::any_of(list.elements, [&](const RespReply& line) {
+    std::vector<std::string_view> words;
+    for (const auto word : std::views::split(line.text, ' ')) words.emplace_back(word);
+    if (words.size() < 2 || words[1] != user.name) return false;
+    auto rules = redis::acl::applyRules({}, redis::Args(words).subspan(2));
+    if (!rules) return false;
+    rules->beginsWithAllCommands = user.rules.beginsWithAllCommands;
+    rules->commandRules = user.rules.commandRules;
+    return *rules == user.rules;
+  });
+}
+
 }  // namespace
 
 std::uint64_t writeUsers(Remote& remote, const redis::acl::Users& users, Words& created,
@@ -33,12 +48,16 @@ std::uint64_t writeUsers(Remote& remote, const redis::acl::Users& users, Words& 
   if (users.all().empty()) return 0;
   remote.send({"ACL", "USERS"});
   const RespReply present = remote.receive();
+  remote.send({"ACL", "LIST"});
+  const RespReply list = remote.receive();
   std::uint64_t refused = 0;
   for (const redis::acl::UserPointer& user : users.all()) {
     progress.advance(0);
     const std::string name = text::quoted(user->name);
     if (std::ranges::contains(present.elements, user->name, &RespReply::text)) {
-      progress.note(std::format("The target has a user {} already, which keeps its rules.", name));
+      if (listsAlike(list, *user) || ++refused > maxListedNames) continue;
+      progress.note(std::format(
+          "Not copied: the target has a user {} already, whose rules differ or are hidden.", name));
       continue;
     }
     const RespReply reply = present.isError() ? present : createUser(remote, *user, created);
