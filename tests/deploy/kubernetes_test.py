@@ -59,7 +59,7 @@ class Chart(ControlPlaneTest):
         text = manual.section(manual.page("server/kubernetes"), "Install")
         self.follow(text.replace("tlsSecret=store-tls", "tlsSecret=store-tls,maxVersion=6"))
         self.followed += manual.blocks(text)
-        until(lambda: self.status()["version"] == 5, "version 5")
+        until(lambda: self.status()["version"] == 6, "version 6")
 
     def client(self, name="store", port=7001, password=None, **options):
         return redis.Redis(f"{name}.{DOMAIN}", port, password=password or self.password,

@@ -209,6 +209,11 @@ class Backup(BackupTest):
             done = backup(program)
             self.assertEqual((done.returncode, b"is a terminal" in done.stderr), (2, True))
 
+    def test_a_file_that_is_no_backup_stays(self):
+        self.file.write_bytes(b"my notes")
+        self.expect(run(*self.words(self.single(*PATIENT).port)), 2, "is not a backup")
+        self.expect_only(b"my notes")
+
     def test_each_file_is_private_whatever_the_umask(self):
         use_the_loosest_umask(self)
         server = self.single(*PATIENT)

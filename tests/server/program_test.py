@@ -63,8 +63,11 @@ class Mistakes(Program):
 
     def test_a_variable_or_a_line_is_named(self):
         self.refused(["serve"], "RAFTLAB_MAX_CLIENTS: 'many' is no", RAFTLAB_MAX_CLIENTS="many")
-        self.refused(["serve"], "did you mean RAFTLAB_PASSWORD_FILE?", RAFTLAB_PASWORD_FILE="x")
-        self.refused(["serve", "--data", "a", "--timeout", "x"], "--timeout", RAFTLAB_DTA="x")
+        for given, meant in (("PASWORD_FILE", "PASSWORD_FILE"), ("TLS_CA_FILE", "TLS_CA"),
+                             ("ADMIN_PASSWORD", "ADMIN_PASSWORD_FILE, the name of a file")):
+            self.refused(["serve"], f"did you mean RAFTLAB_{meant}?", **{f"RAFTLAB_{given}": "x"})
+        self.refused(["serve", "--data", "a", "--timeout", "x"], "--timeout", RAFTLAB_DTA="x",
+                     RAFTLAB_CLUSTER_NAME="x")
         self.refused(["serve"], "RAFTLAB_SETTINGS: cannot read 'no'", RAFTLAB_SETTINGS="no")
         for line, message in ((b"max-client = 3", "unknown key 'max-client'; did you mean"),
                               (b"timeout 3s", "'timeout 3s' has no '='"),

@@ -186,9 +186,9 @@ void AdminRequests::expire(Time now, const Reason& why, const OptionNames& names
     if (request.kind != Kind::Add) return notDone(why.code, "Nothing has changed. " + why.text);
     return notDone(
         Error::Code::Unreachable,
-        std::format(
-            "No new member has answered at {}. It must run with an empty directory, and {}. {}",
-            request.address, names.waitForAdd, why.text));
+        std::format("No new member has answered at {}. It must run with an empty directory, "
+                    "this cluster's passwords, and {}. {}",
+                    request.address, names.waitForAdd, why.text));
   });
 }
 

@@ -31,6 +31,15 @@ TEST_F(FieldExpiry, AScanReturnsFieldsWithTheShortestNames) {
   }
 }
 
+TEST_F(FieldExpiry, ADrawReturnsAFieldWithAnEmptyName) {
+  byAdmin(R"(HSETEX h EX 99 FIELDS 1 "" a)");
+  for (int i = 0; i < 40; ++i) {
+    server.version = i % 2 == 0 ? 6 : 7;
+    EXPECT_EQ(byAdmin("SET k v\nHRANDFIELD h\nHRANDFIELD h 5 WITHVALUES\nHRANDFIELD h -2"),
+              "+OK\r\n$0\r\n\r\n" + inResp({"", "a"}) + inResp({"", ""}));
+  }
+}
+
 TEST_F(FieldExpiry, AFullStoreRefusesOnlyWhatAddsData) {
   byAdmin("HSET h a 1 b 2 c 3\nHEXPIRE h 99 FIELDS 1 a\nMSET k1 v k2 v other v");
   server.service.limits.memoryBytes = 1;

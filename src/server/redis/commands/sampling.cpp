@@ -34,13 +34,32 @@ Parsed<Sample> parseSample(Args words, std::string_view valuesOption) {
   return sample;
 }
 
-std::uint64_t countNames(const Elements& elements) {
+// Before version 7, this also counts the deadlines of fields whose names are up to two zero bytes.
+std::uint64_t countNames(const Elements& elements, MachineVersion version) {
+  if (version.value >= 7) return fields::count(elements);
   return elements.countBelow(hashed::lowestKey(hashed::maxHash + 1));
+}
+
+std::vector<std::uint64_t> drawAmong(Random& random, std::uint64_t size, const Sample& sample) {
+  if (!sample.mayRepeat || size == 0)
+    return sampleIndexes(random, size, std::min(sample.count, size));
+  std::vector<std::uint64_t> indexes(sample.count);
+  for (std::uint64_t& index : indexes) index = random.below(size);
+  return indexes;
+}
+
+// A draw that has met only names is stored data. Any other gave no reply, and is repeated.
+std::vector<std::uint64_t> drawNames(RequestState& request, const Elements& elements,
+                                     const Sample& sample) {
+  const std::uint64_t names = fields::count(elements);
+  auto indexes = drawAmong(request.random, countNames(elements, request.version), sample);
+  if (std::ranges::all_of(indexes, [&](std::uint64_t it) { return it < names; })) return indexes;
+  return drawAmong(request.random, names, sample);
 }
 
 void replyWithSample(const ReadCall& call, const Elements& elements, const Sample& sample,
                      const RandomMembers& kind) {
-  const std::uint64_t size = countNames(elements);
+  const std::uint64_t size = countNames(elements, call.request.version);
   const std::uint64_t count =
       sample.mayRepeat && size > 0 ? sample.count : std::min(sample.count, size);
   if (sample.mayRepeat && count > maxRepeatedMembers) {
@@ -49,13 +68,11 @@ void replyWithSample(const ReadCall& call, const Elements& elements, const Sampl
                             std::to_string(maxRepeatedMembers) + " members that may repeat");
   }
   if (!call.request.spend(workPerLookup * count, call.reply)) return;
-  Random& random = call.request.random;
-  const auto indexes =
-      sample.mayRepeat ? std::vector<std::uint64_t>() : sampleIndexes(random, size, count);
+  const std::vector<std::uint64_t> indexes = drawNames(call.request, elements, sample);
   const bool hasPairs = sample.hasValues && call.reply.protocol() == Protocol::Resp3;
-  call.reply.array(sample.hasValues && !hasPairs ? 2 * count : count);
-  for (std::uint64_t i = 0; i < count; ++i) {
-    const Element element = elements.at(sample.mayRepeat ? random.below(size) : indexes[i]);
+  call.reply.array(sample.hasValues && !hasPairs ? 2 * indexes.size() : indexes.size());
+  for (const std::uint64_t index : indexes) {
+    const Element element = elements.at(index);
     if (hasPairs) call.reply.array(2);
     call.reply.bulk(hashed::nameOf(element));
     if (sample.hasValues) kind.writeValue(call.reply, element.value);
@@ -91,7 +108,9 @@ void replyWithRandomMembers(const ReadCall& call, const RandomMembers& kind) {
   if (!elements) return;
   if (hasCount) return replyWithSample(call, *elements, *sample, kind);
   if (elements->empty()) return call.reply.null();
-  call.reply.bulk(hashed::nameOf(elements->at(call.request.random.below(countNames(*elements)))));
+  const std::uint64_t index =
+      drawNames(call.request, *elements, {.count = 1, .mayRepeat = true})[0];
+  call.reply.bulk(hashed::nameOf(elements->at(index)));
 }
 
 std::uint64_t bytesOfRandomMembers(Args args, const Keyspace& keys) {

@@ -1,9 +1,11 @@
 #include "serve/flags/settings_file.h"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <format>
 #include <memory>
 #include <ranges>
@@ -95,6 +97,20 @@ Result<std::string> readShortFile(const std::string& path) {
       std::format("'{}' is too long: expected at most {} KiB", path, maxSettingsFileBytes >> 10));
 }
 
+// Other programs have such variables, too, so the name must be a flag's with a slip, without its
+// end, or with a word for a place.
+std::optional<std::string> flagMeantBy(const std::string& name,
+                                       const std::vector<std::string>& flags) {
+  for (const std::string& flag : flags) {
+    const auto isWith = [&](const char* place) { return name == flag + place; };
+    if ((flag.starts_with(name) && name.size() >= std::string_view("tls-cert").size()) ||
+        std::ranges::any_of(std::array{"-file", "-dir", "-path"}, isWith))
+      return flag;
+  }
+  std::optional<std::string> near = text::nearest(name, flags);
+  return near && std::abs(std::ssize(*near) - std::ssize(name)) <= 2 ? near : std::nullopt;
+}
+
 }  // namespace
 
 MisspeltVariables addEnvironment(const std::vector<Flag>& flags, FlagValues& values) {
@@ -105,13 +121,11 @@ MisspeltVariables addEnvironment(const std::vector<Flag>& flags, FlagValues& val
     const std::string variable(assignment.substr(0, assignment.find('=')));
     if (!variable.starts_with(variablePrefix) || assignment.size() <= variable.size() + 1) continue;
     const std::string name = flagNameOf(variable.substr(variablePrefix.size()));
-    const std::optional<std::string> near =
-        name == "password" ? "password-file" : text::nearest(name, names);
     if (std::ranges::contains(names, name) && variable == variableOf(name)) {
       values.try_emplace(name,
                          FlagValue{std::string(assignment.substr(variable.size() + 1)), variable});
-    } else if (near) {  // other programs of Raftlab have variables, too
-      misspelt.emplace(variable, *near);
+    } else if (const std::optional<std::string> flag = flagMeantBy(name, names)) {
+      misspelt.emplace(variable, *flag);
     }
   }
   return misspelt;
@@ -120,8 +134,9 @@ MisspeltVariables addEnvironment(const std::vector<Flag>& flags, FlagValues& val
 Result<> checkSpelling(const MisspeltVariables& misspelt, const FlagValues& values) {
   for (const auto& [variable, flag] : misspelt) {
     if (values.contains(flag)) continue;
-    return notDone(std::format("{} is not a setting; did you mean {}? Rename or unset it.",
-                               variable, variableOf(flag)));
+    return notDone(std::format("{} is not a setting; did you mean {}{}? Set that, or unset this.",
+                               variable, variableOf(flag),
+                               flag.ends_with("-file") ? ", the name of a file" : ""));
   }
   return {};
 }

@@ -139,10 +139,11 @@ class RunningStoreServer final : public StoreServer, private runtime::LoopServic
     if (settings_.restore.empty()) return {};
     const auto target = runtime::examineTarget(settings_.restore, settings_.member.data);
     if (target == runtime::RestoreTarget::NoMember && settings_.restoreAwaitsBootstrap) return {};
-    if (target == runtime::RestoreTarget::Restored) {
+    if (target == runtime::RestoreTarget::Restored ||
+        (target == runtime::RestoreTarget::Other && !settings_.member.bootstrap.empty())) {
       writeLog({"other", "restoreSkipped",
                 "This member skips --restore: " + settings_.member.data +
-                    " belongs to a restored cluster already."});
+                    " belongs to a cluster already. A restore needs empty data directories."});
       return {};
     }
     machine::MachineOf<redis::Store> store;

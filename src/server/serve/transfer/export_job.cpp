@@ -52,7 +52,7 @@ Outcome ExportJob::run() {
   try {
     write();
     check();
-  } catch (const Difference&) {
+  } catch (const ChangedKey&) {
     remote_.settle();
     hasForeignWrites_ = remote_.info().count("evicted_keys") == info_.count("evicted_keys");
     throw;
@@ -192,7 +192,7 @@ void ExportJob::write() {
       if (!reply.isError() || reply.text == redis::noSuchKey) return;
       const std::string key = describeKey(remote_.database(), item->key());
       if (reply.errorCode() == "WRONGTYPE")
-        throw Difference("The " + key + " has got another type.");
+        throw ChangedKey("The " + key + " has got another type.");
       remote_.refuses(verb + " for the " + key, reply);
     });
   });

@@ -27,7 +27,7 @@ struct Failure : std::runtime_error {
 };
 
 // A key at the server is not as it should be.
-struct Difference : Failure {
+struct ChangedKey : Failure {
   using Failure::Failure;
 };
 

@@ -81,7 +81,7 @@ void ItemChecker::finish() {
 void ItemChecker::judgeDifferences() {
   const auto [subject, excusedFrom] = std::exchange(difference_, {});
   if (!subject.item || excusedFrom <= clock_.now()) return;
-  throw Difference(std::format("The {} of {} is missing or has changed. {}",
+  throw ChangedKey(std::format("The {} of {} is missing or has changed. {}",
                                describeKey(subject.database, subject.item->key()),
                                remote_.address(), advice_));
 }
