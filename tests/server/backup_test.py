@@ -22,6 +22,7 @@ from support.process import PATIENCE, ROOT, terminal, until
 MARK = mark(threads=True)
 RELEASE = ROOT / "tests" / "released" / "backup-1"
 BLOCK_BYTES = 1 << 20
+OLDER = b"RAFT-BAK, as a backup begins"
 
 
 def pieces(client):
@@ -144,15 +145,15 @@ class Backup(BackupTest):
 
     def test_without_a_majority_or_room_the_older_file_stays(self):
         cluster = self.cluster("--timeout", "2s", size=2)
-        self.file.write_bytes(b"older")
+        self.file.write_bytes(OLDER)
         small = {"preexec_fn": lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (80, 80))}
         until(lambda: "File too large" in run(*self.words(cluster[0].port), **small).stderr,
               "a backup that does not fit")
-        self.expect_only(b"older")
+        self.expect_only(OLDER)
         self.expect(run(*self.words(cluster[0].port)[:-1], self.folder), 2, "not a regular file")
         cluster[1].kill()
         self.expect(run(*self.words(cluster[0].port)), 1, "No backup was saved")
-        self.expect_only(b"older")
+        self.expect_only(OLDER)
 
     def fetching(self, size, piece, stdout=None):
         """A backup from a stand-in for a member that sends one piece. Also gives its socket."""
@@ -173,19 +174,19 @@ class Backup(BackupTest):
 
     def test_a_signal_a_lost_member_and_wrong_bytes_leave_only_the_older_file(self):
         whole = (RELEASE / "store.backup").read_bytes()
-        self.file.write_bytes(b"older")
+        self.file.write_bytes(OLDER)
         for how in (signal.SIGINT, signal.SIGTERM):
             child, _ = self.fetching(len(whole), whole[:100])
             self.assertEqual(len(list(self.file.parent.iterdir())), 2)
             child.send_signal(how)
             self.assertEqual(child.wait(PATIENCE), 130)
-            self.expect_only(b"older")
+            self.expect_only(OLDER)
         child, member = self.fetching(len(whole), whole[:100])
         member.close()
         self.assertEqual(child.wait(PATIENCE), 1)
         child, _ = self.fetching(len(whole), whole[:100] + b"wrong" + whole[105:])
         self.assertIn("wrong checksum", child.communicate(timeout=PATIENCE)[1])
-        self.expect_only(b"older")
+        self.expect_only(OLDER)
 
     def test_a_pipe_gets_only_the_backup_and_a_terminal_nothing(self):
         server = self.single(*PATIENT)

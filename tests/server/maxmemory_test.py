@@ -22,7 +22,8 @@ class FullStore(RescueTest):
         member.call("HSET", "hash", *(word for field in fields for word in (field, "x")))
         full = member.call("MEMORY", "USAGE", "hash")
         self.assertGreater(full, LIMIT)
-        self.assertRegex(str(member.call("HEXPIRE", "hash", 999, "FIELDS", 10, *fields[:10])), "^-OOM")
+        reply = member.call("HEXPIRE", "hash", 999, "FIELDS", 10, *fields[:10])
+        self.assertRegex(str(reply), "^-OOM")
         self.assertEqual(member.call("MEMORY", "USAGE", "hash"), full)
 
 

@@ -142,7 +142,7 @@ class WithoutRedelivery(Replies):
     def test_a_pop_that_gets_unknown_goes_back(self):
         members = self.cluster("--timeout", "1s", "--election-timeout", "2s")
         turn_off(members[0])
-        for push, pop in (("RPUSH", "list", "job"), "BRPOP"), (("ZADD", "set", 1, "job"), "BZPOPMIN"):
+        for push, pop in (("RPUSH", "l", "job"), "BRPOP"), (("ZADD", "z", 1, "job"), "BZPOPMIN"):
             leader, followers = members.leader(), members.followers()
             self.assertEqual(leader.call(*push), 1)
             with paused(*followers):

@@ -86,9 +86,9 @@ class Dataset {
   // A point-in-time copy, which another thread may save. The stored format is database 0, the
   // scripts, and then the other databases in use, to the end. With extras, these come first:
   // a byte with 1 for `redelivery`, 2 for memory settings, 4 for users and 8 for subscribers,
-  // `keyspaceEvents` in four bytes, any of those three, and the parked pops. The memory settings are
-  // the limit plus 1, or 0, in eight bytes, the policy in one, and the databases in two. Numbers are
-  // little-endian.
+  // `keyspaceEvents` in four bytes, any of those three, and the parked pops. The memory settings
+  // are the limit plus 1, or 0, in eight bytes, the policy in one, and the databases in two.
+  // Numbers are little-endian.
   struct Frozen {
     bool hasExtras() const {
       return settings != ClusterSettings() || parked.size() != 0 || !users.isUnused() ||

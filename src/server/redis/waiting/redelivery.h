@@ -3,7 +3,7 @@
 // A blocking pop removes its elements, and its reply can die with the member or the connection. So
 // the store parks a copy under a receipt, and the member has it put back if no client got it.
 //
-// With the setting `redelivery`, the member releases the copy when the client's TCP has acknowledged
+// With the setting `redelivery`, the member releases it once the client's TCP has acknowledged
 // the reply. What a dead process has parked is put back by the member's next process, or by the
 // leader. Without the setting, a copy returns only if its own process knows that it sent no reply.
 #pragma once
