@@ -58,7 +58,7 @@ class Log(WatchedTest):
 
         member = self.member(*JSON)
         client = member.start().client()
-        for command in ("ACL SETUSER ann on >secret +@all", "AUTH ann secret", "FLUSHALL"):
+        for command in ("ACL SETUSER ann on >secret ~* +@all", "AUTH ann secret", "FLUSHALL"):
             self.assertEqual(client.call(*command.split()), "OK")
         [first] = flushes()
         self.assertEqual((first["event"], first["user"]), ("changeApplied", "ann"))

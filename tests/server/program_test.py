@@ -63,7 +63,7 @@ class Mistakes(Program):
 
     def test_a_variable_or_a_line_is_named(self):
         self.refused(["serve"], "RAFTLAB_MAX_CLIENTS: 'many' is no", RAFTLAB_MAX_CLIENTS="many")
-        for given, meant in (("PASWORD_FILE", "PASSWORD_FILE"), ("TLS_CA_FILE", "TLS_CA"),
+        for given, meant in (("DTA", "DATA"), ("TLS_CA_FILE", "TLS_CA"),
                              ("ADMIN_PASSWORD", "ADMIN_PASSWORD_FILE, the name of a file")):
             self.refused(["serve"], f"did you mean RAFTLAB_{meant}?", **{f"RAFTLAB_{given}": "x"})
         self.refused(["serve", "--data", "a", "--timeout", "x"], "--timeout", RAFTLAB_DTA="x",

@@ -110,9 +110,9 @@ class Versions(WatchedTest, RescueTest):
         held.start("--max-version", 1)
         self.assertEqual(free.call("SET", "x", 1), "OK")
         self.shows(free, {"raftlab_version_in_force": 1, "raftlab_known_version": 7,
-                          'raftlab_member_known_version{member="2"}': 6,
+                          'raftlab_member_known_version{member="2"}': 7,
                           'raftlab_member_allowed_version{member="2"}': 1,
-                          'raftlab_member_allowed_version{member="1"}': 6})
+                          'raftlab_member_allowed_version{member="1"}': 7})
         self.assertRegex(free.call("SETBIT", "bits", 1, 1), "^-ERR .*[Mm]ember 2 ")
         self.assertRegex(admin(free, "status").stdout,
                          r" 6, held at 1 +\S+\n\nVersion 1 is in force\. .*[Mm]ember 2 ")
@@ -139,7 +139,7 @@ class Versions(WatchedTest, RescueTest):
         self.assertEqual(self.member(*PATIENT).start().call("SETBIT", "bits", 1, 1), 0)
 
     def test_a_restore_and_a_recovery_keep_the_version(self):
-        for version in range(1, 7):
+        for version in range(1, 8):
             member = self.single("--max-version", version, *PATIENT)
             script = "return redis.pcall('SETBIT', 'bits', 1, 1)"
             member.call("EVAL", script, 0)
@@ -158,7 +158,7 @@ class Versions(WatchedTest, RescueTest):
         self.assertEqual((code, found["verdict"], found["damage"]), (1, "newer", []))
         for words, code in ((("inspect", path), 1), *refusals):
             done = run(*words)
-            self.expect(done, code, "version 7" if words[0] != "inspect" else "a later release")
+            self.expect(done, code, "version 8" if words[0] != "inspect" else "a later release")
             self.assertNotRegex(done.stdout + done.stderr, "[Dd]amage|another (survivor|copy)")
 
     def test_a_backup_of_a_later_version_or_format_is_not_called_damaged(self):
@@ -166,7 +166,7 @@ class Versions(WatchedTest, RescueTest):
         self.assertEqual(member.call("SETBIT", "bits", 1, 1), 0)
         file, new = self.backup_of(member, "backup"), self.plain_member()
         whole = file.read_bytes()
-        for later in (backup_with_version(whole, 7), with_format(whole, 7)):
+        for later in (backup_with_version(whole, 8), with_format(whole, 8)):
             file.write_bytes(later)
             self.check_newer(file, ((*new.command[1:], "--restore", file), 2))
             self.assertFalse(new.data.exists())
@@ -186,5 +186,5 @@ class Versions(WatchedTest, RescueTest):
         refusals = (first.command[1:], 2), (("recover", "--yes", "--data", first.data), 1)
         self.check_newer(first.data, *refusals)
         file = first.data / "member"
-        file.write_bytes(with_format(file.read_bytes(), 7))
+        file.write_bytes(with_format(file.read_bytes(), 8))
         self.check_newer(first.data, *refusals)

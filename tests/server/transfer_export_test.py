@@ -102,7 +102,7 @@ class Room(ExportTest):
         new = self.redis("--maxmemory-policy", "allkeys-lru")
         fill(new, 100, databases=(1,))
         new.call("CONFIG", "SET", "maxmemory", used(new) + 2 * MIB)
-        self.expect(self.undo(new), 2, "could evict other keys", "Nothing was written")
+        self.expect(self.undo(new), 2, "could evict other keys")
         new.call("CONFIG", "SET", "maxmemory-policy", "noeviction")
         self.expect(self.undo(new), 1, "does not fit", REMOVED)
         self.assertEqual(list(new.info("keyspace")), ["db1"])

@@ -150,6 +150,8 @@ void run(std::uint64_t seed, Counts& counts) {
     return runsInStore(row) || row.is(CommandKind::Watch);
   };
   Generator generator(seed, now.clock, {.admits = admits});
+  Generator scripts(seed, now.clock,
+                    {.admits = [](const CommandSpec& row) { return row.runsScript(); }});
   Member member(now, "~a:* %R~b:* &* +@all db=0,1");
   member.useAllDatabases();
   Spared spared(member, counts);
@@ -165,7 +167,10 @@ void run(std::uint64_t seed, Counts& counts) {
     if (needsEviction(member.data(), now.limits)) member.tidy();
     Client& client = random.below(5) == 0 ? ann : admin;
     if (client.isCutOff()) client.reconnect();
-    const std::vector<Texts> words = wordsOf(generator.draw(1, random.below(3) == 0 ? 10 : 1));
+    // Few single commands can pass the limit of a request, or go far beyond that of memory.
+    const bool isTight = now.limits.requestBytes < Moment().limits.requestBytes;
+    Generator& source = isTight && random.below(4) == 0 ? scripts : generator;
+    const std::vector<Texts> words = wordsOf(source.draw(1, random.below(3) == 0 ? 10 : 1));
     client.send(words.size() == 1 ? words : inTransaction(words));
     checkCountedMemory(member.data());
     if (testing::Test::HasFailure()) ADD_FAILURE() << shown(words);

@@ -127,6 +127,7 @@ TEST_F(LongRead, ItGoesThroughTheLogIfAKeyMayHaveExpired) {
 
 struct PutBack : Setbacks {
   void SetUp() override {
+    member.machine.version = 6;  // parks no pop by default
     shared.backups = &backups;
     ASSERT_TRUE(pool.listen());
     connectToPool("rpush jobs a b\r\n");

@@ -150,7 +150,9 @@ class ExportRun {
     }
     if (failure) {
       EXPECT_TRUE(mayFail_) << *failure;
-      EXPECT_THAT(contentsIn(copy), testing::IsEmpty()) << *failure;
+      // The export deletes nothing where another client has changed one of its keys.
+      const bool saysWhatStays = trouble_ == Trouble::Intruder && failure->contains("FLUSHDB in");
+      EXPECT_TRUE(saysWhatStays || contentsIn(copy).empty()) << *failure;
       return false;
     }
     const Millis elapsed = target_.clock - start;
