@@ -115,12 +115,12 @@ class Versions(WatchedTest, RescueTest):
                           'raftlab_member_allowed_version{member="1"}': 7})
         self.assertRegex(free.call("SETBIT", "bits", 1, 1), "^-ERR .*[Mm]ember 2 ")
         self.assertRegex(admin(free, "status").stdout,
-                         r" 6, held at 1 +\S+\n\nVersion 1 is in force\. .*[Mm]ember 2 ")
+                         r" 7, held at 1 +\S+\n\nVersion 1 is in force\. .*[Mm]ember 2 ")
         self.assertRegex(json.loads(get(free, "/page.json")[1])["whyNotRaised"], "[Mm]ember 2 ")
         status, info = status_of(free), free.info()
         self.assertEqual((status["version"], status["knownVersion"]), (1, 7))
         self.assertEqual([(each["knownVersion"], each["allowedVersion"])
-                          for each in status["members"]], [(6, 6), (6, 1)])
+                          for each in status["members"]], [(7, 7), (7, 1)])
         self.assertEqual((info["raft_version"], info["raft_known_version"]), ("1", "7"))
         self.assertIn("known_version=7,allowed_version=1", info["raft_member2"])
 

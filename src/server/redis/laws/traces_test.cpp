@@ -150,8 +150,10 @@ void run(std::uint64_t seed, Counts& counts) {
     return runsInStore(row) || row.is(CommandKind::Watch);
   };
   Generator generator(seed, now.clock, {.admits = admits});
-  Generator scripts(seed, now.clock,
-                    {.admits = [](const CommandSpec& row) { return row.runsScript(); }});
+  const auto grows = [](const CommandSpec& row) {
+    return row.runsScript() || row.name == "append";
+  };
+  Generator scripts(seed, now.clock, {.admits = grows});
   Member member(now, "~a:* %R~b:* &* +@all db=0,1");
   member.useAllDatabases();
   Spared spared(member, counts);
