@@ -23,6 +23,9 @@ constexpr auto wordsOfLimits =
     std::to_array<const char*>({"--script-instructions", "--script-memory", "--max-request",
                                 "--max-reply", "far beyond", "does not support in scripts"});
 
+constexpr const char* growsFar =
+    "for i = 1, 30 do redis.call('append', KEYS[1] .. i, ('x'):rep(200)) end";
+
 std::vector<const CommandSpec*> rowsOf(const RequestReader& request) {
   std::vector<const CommandSpec*> rows;
   for (std::size_t i = 0; i < request.size(); ++i) {
@@ -159,10 +162,14 @@ void run(std::uint64_t seed, Counts& counts) {
   Spared spared(member, counts);
   Client admin(member, 1);
   Client ann(member, 2, {Client::ann});
-  if (seed % 4 == 0) admin.send({{"CONFIG", "SET", "maxmemory-policy", "allkeys-random"}});
+  if (seed % 4 == 0) {
+    admin.send(
+        {{"CONFIG", "SET", "maxmemory-databases", "0,1", "maxmemory-policy", "allkeys-random"}});
+  }
   for (int step = 0; step < 300 && !testing::Test::HasFailure(); ++step) {
     now.advanceHarshly(random);
-    if (now.limits.memoryBytes != 0 && random.below(2) == 0)  // nearly full
+    const bool isNearlyFull = now.limits.memoryBytes != 0 && random.below(4) == 0;
+    if (isNearlyFull)
       now.limits.memoryBytes = member.data().countedBytes(now.version) + 1 + random.below(300);
     member.enter(now);
     // Otherwise even a read would evict.
@@ -173,6 +180,7 @@ void run(std::uint64_t seed, Counts& counts) {
     const bool isTight = now.limits.requestBytes < Moment().limits.requestBytes;
     Generator& source = isTight && random.below(4) == 0 ? scripts : generator;
     const std::vector<Texts> words = wordsOf(source.draw(1, random.below(3) == 0 ? 10 : 1));
+    if (isNearlyFull && random.below(30) == 0) client.send({{"EVAL", growsFar, "1", "a:grown"}});
     client.send(words.size() == 1 ? words : inTransaction(words));
     checkCountedMemory(member.data());
     if (testing::Test::HasFailure()) ADD_FAILURE() << shown(words);
