@@ -211,6 +211,15 @@ class Round {
 
 QueueTally runQueueClients(std::uint64_t seed, const MessagingEnvironment& environment) {
   QueueTally tally;
+  // Without redelivery, nothing excuses a duplicate.
+  const auto takesSetting = [&](std::size_t server) {
+    return callServer(environment.testbed, server, {"CONFIG", "SET", "redelivery", "no"})
+        .has_value();
+  };
+  const auto isOff = [&] {
+    return std::ranges::any_of(environment.testbed.members(), takesSetting);
+  };
+  if (!environment.run.await("redelivery is off", isOff)) return tally;
   while (!environment.run.isOver()) {
     queue_clients::Round round(environment, seed, tally.queues);
     const std::optional<QueueHistory> history = round.run();
