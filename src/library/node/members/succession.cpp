@@ -174,6 +174,7 @@ std::vector<RetireNotice> Succession::noticesFor(const Hello& hello,
   const std::string text = retirementText(old->cluster, identity);
   std::vector<std::string> proofs = host_.signWithEach(text);
   proofs.append_range(host_.signAsClient(text));  // the old cluster may know no admin password
+  notices.reserve(proofs.size());
   for (const std::string& proof : proofs)
     notices.push_back(
         {old->cluster, identity, roster_.self.address, proof, old->successor, survivor});

@@ -23,11 +23,15 @@ void notifyRename(const WriteCall& call) {
   notify(call, EventClass::Generic, "rename_to", call.args[2]);
 }
 
-// A longer name takes memory, unless it replaces enough. If it returns false, it has replied.
+// A longer name takes memory, unless it replaces enough. Workers take a whole queue by RENAME, so a
+// name as short as a consumer's has their limit. If it returns false, it has replied.
 bool admitName(const WriteCall& call, std::string_view from, std::string_view to) {
   if (!limitsAllGrowth(call.request.version) || to.size() <= from.size()) return true;
+  const std::uint64_t growth = to.size() - from.size();
   const Item* old = call.keys().find(to);
-  return (old != nullptr && old->bytes() >= to.size() - from.size()) || checkRoomToGrow(call);
+  if (old != nullptr && old->bytes() >= growth) return true;
+  return to.size() <= maxShortConsumerBytes ? checkRoomForWorker(call, growth)
+                                            : checkRoomToGrow(call);
 }
 
 void renameCommand(const WriteCall& call) {

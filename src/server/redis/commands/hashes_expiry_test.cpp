@@ -44,8 +44,9 @@ TEST_F(FieldExpiry, AFullStoreRefusesOnlyWhatAddsData) {
   byAdmin("HSET h a 1 b 2 c 3\nHEXPIRE h 99 FIELDS 1 a\nMSET k1 v k2 v other v");
   server.service.limits.memoryBytes = 1;
   const std::uint64_t digest = server.store.digest();
+  const std::string toLong = "RENAME k1 " + std::string(maxShortConsumerBytes + 1, 'n');
   for (const char* line : {"HEXPIRE h 9 FIELDS 2 a b", "HPEXPIRE h 9 LT FIELDS 1 b",
-                           "HGETEX h EX 9 FIELDS 1 b", "RENAME k1 longer", "RENAMENX k1 longer"}) {
+                           "HGETEX h EX 9 FIELDS 1 b", toLong.c_str()}) {
     EXPECT_THAT(byAdmin(line), StartsWith("-OOM")) << line;
     EXPECT_THAT(byAdmin(std::format("MULTI\nDEL k2\n{}\nEXEC", line)),
                 HasSubstr("-EXECABORT Transaction discarded because of: OOM"));
@@ -53,10 +54,11 @@ TEST_F(FieldExpiry, AFullStoreRefusesOnlyWhatAddsData) {
   EXPECT_EQ(server.store.digest(), digest);
   for (const char* line :
        {"HEXPIRE h 999 FIELDS 2 a none", "HEXPIRE h 9 XX FIELDS 1 b", "HEXPIRE h 0 FIELDS 1 c",
-        "HGETEX h EX 9 FIELDS 1 a", "HPERSIST h FIELDS 1 a", "RENAME k1 k3", "RENAME k2 other"})
+        "HGETEX h EX 9 FIELDS 1 a", "HPERSIST h FIELDS 1 a", "RENAME k1 taken", "RENAME k2 other"})
     EXPECT_THAT(byAdmin(line), Not(StartsWith("-"))) << line;
   server.version = 6;
-  EXPECT_EQ(byAdmin("HEXPIRE h 9 FIELDS 1 b\nRENAME k3 longer"), "*1\r\n:1\r\n+OK\r\n");
+  EXPECT_EQ(byAdmin("HEXPIRE h 9 FIELDS 1 b\nRENAME taken k1\n" + toLong),
+            "*1\r\n:1\r\n+OK\r\n+OK\r\n");
 }
 
 TEST_F(FieldExpiry, NoReplyDependsOnHowFarFreeingHasCome) {

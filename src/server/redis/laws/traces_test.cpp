@@ -53,8 +53,8 @@ std::string whyHarmless(const RequestReader& request, std::string_view answer) {
 // The commands with which workers take jobs go on at full memory.
 bool isOfWorker(const CommandSpec* row) {
   const std::string_view group = groupOf(*row);
-  return !row->has(CommandSpec::DenyOom) &&
-         (group == "list" || group == "set" || group == "stream");
+  return !row->has(CommandSpec::DenyOom) && (group == "list" || group == "set" ||
+                                             group == "stream" || row->name.starts_with("rename"));
 }
 
 // Up to store version 6, these take memory without a limit: a field's deadline, and a longer name.

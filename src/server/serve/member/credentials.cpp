@@ -56,9 +56,8 @@ Result<> checkPasswordsDiffer(const PasswordFile& password, const PasswordFile& 
       "choose a different admin password");
 }
 
-const PasswordFile& passwordOfPeers(const PasswordFile& password,
-                                    const PasswordFile& adminPassword) {
-  return adminPassword.lines.empty() ? password : adminPassword;
+std::string passwordOfPeers(const PasswordFile& password, const PasswordFile& adminPassword) {
+  return (adminPassword.lines.empty() ? password : adminPassword).line(0);
 }
 
 void setPasswords(redis::ServerContext& service, const PasswordFile& password,

@@ -26,9 +26,8 @@ Result<ClientCredentials> readCredentials(const ServerSettings& settings);
 
 // Fails if a client's password would make it an admin.
 Result<> checkPasswordsDiffer(const PasswordFile& password, const PasswordFile& adminPassword);
-// The file whose first line members prove to each other.
-const PasswordFile& passwordOfPeers(const PasswordFile& password,
-                                    const PasswordFile& adminPassword);
+// The one that members prove to each other.
+std::string passwordOfPeers(const PasswordFile& password, const PasswordFile& adminPassword);
 void setPasswords(redis::ServerContext& service, const PasswordFile& password,
                   const PasswordFile& adminPassword);
 // Lets the node ask the service for the passwords beside its own. The service must outlive it.

@@ -97,7 +97,7 @@ void Reloader::install(StoreServer& server, const Result<ClientCredentials>& fre
   // The server opens again for a restore.
   settings_.password = fresh->password;
   settings_.adminPassword = fresh->adminPassword;
-  settings_.member.password = passwordOfPeers(fresh->password, fresh->adminPassword).line(0);
+  settings_.member.password = passwordOfPeers(fresh->password, fresh->adminPassword);
   writeLog({"other", "reloaded",
             "This member has reloaded its certificates and passwords, if it has any."});
 }

@@ -134,7 +134,7 @@ Result<ServerSettings> resolveSettings(const ServeFlags& flags) {
   resolveAdvertised(settings);
   member.priority = flags.priorityOf(member.address);
   member.insecure = settings.insecure;
-  member.password = passwordOfPeers(settings.password, settings.adminPassword).line(0);
+  member.password = passwordOfPeers(settings.password, settings.adminPassword);
   if (flags.maxVersion < redis::Store::machineVersion)
     member.maxVersion = MachineVersion{static_cast<std::uint32_t>(flags.maxVersion)};
   member.fingerprint = redis::luaFingerprint();

@@ -84,7 +84,7 @@ void StoreService::onEvent(const node::Event& event) {
 void StoreService::changePasswords(const PasswordFile& password,
                                    const PasswordFile& adminPassword) {
   setPasswords(shared_.service, password, adminPassword);
-  shared_.member->setPassword(passwordOfPeers(password, adminPassword).line(0));
+  shared_.member->setPassword(passwordOfPeers(password, adminPassword));
 }
 
 void StoreService::observeMessages() {
