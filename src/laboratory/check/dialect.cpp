@@ -435,7 +435,8 @@ Reply Dialect::replyOfOk(Fields& record, Function function) {
 Reply Dialect::replyOfInfo(Fields& record, Function function, bool isEcho) {
   Reply out{Ending::Unknown, isEcho ? nullptr : record.read(Role::Value)};
   if (isZero(out.value)) out.value = record.read(Role::Output);
-  if (isMap(out.value) && !writesMaps_) out.value = Fields(*out.value).read(Role::Value);
+  if (out.value && isMap(out.value) && !writesMaps_)
+    out.value = Fields(*out.value).read(Role::Value);
   // Other functions may have the text of an error there.
   const bool reads = isQuestion(function) || function == Function::Transact;
   if (out.value && !reads && out.value->kind != Kind::Number && out.value->kind != Kind::Boolean) {

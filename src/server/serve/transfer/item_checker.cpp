@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <format>
+#include <memory>
 #include <span>
 
 #include "redis/commands/command.h"
@@ -267,11 +268,12 @@ void ItemChecker::expect(const Words& command, Words leaves, redis::Millis excus
 
 void ItemChecker::expectThat(const Words& command, Matches matches, std::uint64_t replyBytes,
                              redis::Millis excusedFrom) {
-  Difference difference = {subject_, std::min(excusedFrom, subject_.item->end())};
-  auto take = [this, difference = std::move(difference),
-               matches = std::move(matches)](const RespReply& reply) {
+  const auto expected = std::make_shared<std::pair<Difference, Matches>>(
+      Difference{subject_, std::min(excusedFrom, subject_.item->end())}, std::move(matches));
+  auto take = [this, expected](const RespReply& reply) {
+    const auto& [difference, isRight] = *expected;
     if (reply.isError()) return takeError(difference, reply);
-    if (!matches(reply)) noteDifference(difference);
+    if (!isRight(reply)) noteDifference(difference);
   };
   pipeline_.send(command, std::move(take), replyBytes);
 }
