@@ -103,9 +103,11 @@ class Contents(Package):
         for line in (ROOT / "NOTICE").read_text(encoding="utf-8").splitlines():
             self.assertIn(f"\n {line or '.'}\n", words)
 
-    def test_it_belongs_to_root_and_all_may_read_it(self):
+    def test_it_belongs_to_root_and_all_may_read_it_but_the_secrets(self):
         for line in output("dpkg-deb", "--contents", self.file).splitlines():
-            self.assertRegex(line, r"^(d|-)rw[x-]r-[x-]r-[x-] root/root ")
+            is_secret = line.endswith(" ./etc/raftlab/secrets/")
+            mode = "drwx------" if is_secret else "(d|-)rw[x-]r-[x-]r-[x-]"
+            self.assertRegex(line, f"^{mode} root/root ")
 
     def test_it_depends_on_the_libraries_that_the_program_needs(self):
         for library in ("libc6 (>=", "zlib1g", "libedit2", "libssl3", "libhttp-parser",

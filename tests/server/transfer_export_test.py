@@ -8,6 +8,7 @@ from server.support.rescue import run
 from server.support.servers import PATIENT
 from server.support.transfer import (FAKETIME, Relay, TransferTest, fill, once, pipeline, shifted,
                                      url)
+from support.marks import mark
 from support.process import PATIENCE
 
 MIB = 1 << 20
@@ -157,6 +158,7 @@ class Meanwhile(ExportTest):
             self.assertEqual(in_database(member, 9, ("DBSIZE",)), 0)
 
 
+@mark(sanitizers=False)  # libfaketime and a sanitizer cannot share a process
 @unittest.skipUnless(FAKETIME, "libfaketime is missing (Debian: apt-get install libfaketime)")
 class Clocks(ExportTest):
     @contextlib.contextmanager
