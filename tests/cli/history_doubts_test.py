@@ -113,7 +113,8 @@ class Values(Case):
         self.refuses(2, "previous value", [call, {**call, "type": "ok", "value": 2}] + read(1))
         for answer in (None, 1, "OK", True):
             self.gives(OK, [call, {**call, "type": "ok", "value": answer}] + read(1))
-        self.gives(OK, in_turn(op("put", value=1, output=17)))
+        self.gives(OK, in_turn(op("put", value="a", output=17)))  # such as a revision
+        self.refuses(1, "previous value", in_turn(op("put", value=1, output=17)))
         self.refuses(1, "previous value", in_turn(op("put", value=1, output="NOT_STORED")))
         self.refuses(1, "does not judge", in_turn(op("add", value=2, output=7)),
                      "--model", "counter")
@@ -196,7 +197,9 @@ class Comparisons(Case):
         self.refuses(4, "found no key",
                      in_turn(PUT, op("delete", found=True), PUT, op("delete", found=False)))
         self.refuses(2, "found no key", in_turn(PUT, op("delete", found=False)))
-        self.gives(OK, in_turn(PUT, op("delete", found=False), op("get", found=False)))
+        absent = op("get", found=False)
+        self.refuses(2, "found no key", in_turn(PUT, op("delete", found=False), absent))
+        self.gives(OK, in_turn(PUT, op("delete"), op("delete", found=False), absent))
 
     def test_a_mismatch_may_show_the_value_that_it_found(self) -> None:
         def shows(value: int) -> list[Record]:
@@ -245,7 +248,7 @@ class Results(Case):
         self.refuses(1, "key exists", in_turn({**missing, "found": True}))
         self.gives(OK, in_turn(missing, PUT, {**missing, "found": True}))
         unset = op("cas", old=1, new=2, swapped=True, found=False)
-        self.gives(OK, in_turn(PUT, missing, seen, unset))
+        self.refuses(2, "key exists", in_turn(PUT, missing, seen, unset))
 
     def test_a_zero_may_be_a_mismatch(self) -> None:
         for (old, new), output in itertools.product(((0, 1), (1, 0), (1, 2)), (0, {"value": 0})):
@@ -263,6 +266,9 @@ class Results(Case):
             self.gives(OK, puts(missing, "a", "b"))
             self.refuses(1, "previous value", puts(missing, "a", missing))
         self.refuses(1, "previous value", puts(None, "a", "a"))
+        for last, code in ((6, OK), (5, BAD)):
+            self.gives(code, in_turn(*(op("put", value=new, output=old)
+                                       for new, old in ((5, 0), (6, 5), (7, last)))))
         call, answer = pair("write", 2)
         self.gives(OK, [WRITE[0], {**WRITE[1], "value": None}, call, {**answer, "value": 1}])
 

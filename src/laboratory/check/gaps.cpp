@@ -18,14 +18,24 @@ using linear::Operation;
 using linear::untold;
 using linear::ValueId;
 
+bool stores(Function function) {
+  return function == Function::Write || function == Function::CompareAndSet ||
+         function == Function::Append;
+}
+
+std::string withoutValue(const Call& call, std::string_view lack) {
+  return std::format(
+      "this {} {}: expected \"value\", also if it is null, 0 or empty (in Go, without omitempty)",
+      call.told.function, lack);
+}
+
 class GapFinder {
  public:
   GapFinder(History& history, const std::vector<Call>& calls) : history_(history), calls_(calls) {}
 
   void find() {
     for (const Operation& operation : history_.operations) {
-      constexpr Function store[] = {Function::Write, Function::CompareAndSet, Function::Append};
-      if (std::ranges::contains(store, operation.function) && isZeroValue(operation.argument)) {
+      if (stores(operation.function) && isZeroValue(operation.argument)) {
         keysWithZero_.insert(operation.key);
       }
     }
@@ -103,10 +113,7 @@ class GapFinder {
     constexpr Function needValue[] = {Function::Write, Function::Append, Function::Add,
                                       Function::Remove};
     if (!std::ranges::contains(needValue, call.function)) return;
-    std::string sentence = std::format(
-        "this {} has no value: expected \"value\", also if it is null, 0 or empty (in Go, without "
-        "omitempty)",
-        call.told.function);
+    std::string sentence = withoutValue(call, "has no value");
     if (call.function != Function::Write || !onlyEqualityCounts_) {
       return open(call.told.callLine, std::move(sentence));
     }
@@ -118,10 +125,7 @@ class GapFinder {
   // If other reads have a value, this one has omitted a zero. That means a missing key, unless some
   // operation writes a zero.
   void lookAtMissingAnswer(const Call& call, Operation operation) {
-    std::string sentence = std::format(
-        "this {} succeeds without a value: expected \"value\", also if it is null, 0 or empty (in "
-        "Go, without omitempty)",
-        call.told.function);
+    std::string sentence = withoutValue(call, "succeeds without a value");
     const bool isCounter = isOf(ObjectKind::Counter);
     const bool isPlain = isCounter || isOf(ObjectKind::Register) || isOf(ObjectKind::KeyValue);
     if (!isPlain || !readsTellValues_ || call.success.hasFound == true ||
@@ -162,14 +166,9 @@ class GapFinder {
            "result");
   }
 
-  // In Go, "found" is false in each delete if only reads use it, and omitempty leaves false out.
-  bool mayHaveMissed(const Call& call) const {
-    if (deletesTellFound_) return call.success.hasFound != true;
-    return call.success.hasFound == false && !readsTellFound_;
-  }
-
   void lookAtDelete(const Call& call, Operation operation) {
-    if (mayHaveMissed(call)) return doubtDelete(call, operation);
+    // Go's omitempty leaves false out.
+    if (!call.success.hasFound.value_or(!deletesTellFound_)) return doubtDelete(call, operation);
     if (truthIn(call) != true && call.success.hasFound != true) return;
     operation.expected = values_.atom("true");  // the model then requires the key
     reread(call.endLine, operation,
@@ -180,7 +179,7 @@ class GapFinder {
   void lookAtFound(const Call& call, Operation operation) {
     const std::optional<bool> found = call.success.hasFound;
     const bool differs = call.outcome == linear::Outcome::Mismatch;
-    if (!found || (*found ? !differs : casLeavesFoundUnset_ && !casTellsFound_)) return;
+    if (!found || (*found && !differs)) return;
     operation.expected = nil;
     if (!*found) {
       operation.function = Function::Read;
@@ -267,6 +266,8 @@ class GapFinder {
     if (endingOfWord(word) == Ending::Done) return true;
     switch (call.function) {
       case Function::Write:
+        if (storesNumbers_ && values_.countOf(result) > 1U) return false;  // it may be the old one
+        [[fallthrough]];
       case Function::Append:
       case Function::Enqueue:
         // An output may be a revision or a length. But to Knossos, the value of an ok is the one
@@ -285,7 +286,7 @@ class GapFinder {
     operation.result = nil;
     reread(call.endLine, operation,
            "this delete may have failed or found no key: expected \"status\": ok, fail or "
-           "not found instead of its result");
+           "not found instead of its result or \"found\"");
   }
 
   void doubtResult(const Call& call, Operation operation) {
@@ -317,22 +318,14 @@ class GapFinder {
   const bool readsTellValues_ = std::ranges::any_of(calls_, [](const Call& call) {
     return isQuestion(call.function) && call.ending == Ending::Done && call.result != untold;
   });
-  const bool readsTellFound_ = std::ranges::any_of(calls_, [](const Call& call) {
-    return isQuestion(call.function) && call.success.hasFound.has_value();
-  });
   const bool deletesTellFound_ = std::ranges::any_of(calls_, [](const Call& call) {
     return call.function == Function::Delete && call.success.hasFound == true;
   });
-  const bool casTellsFound_ = std::ranges::any_of(calls_, [](const Call& call) {
-    return call.function == Function::CompareAndSet && call.success.hasFound == true;
-  });
-  // A cas that replaces a value and finds no key shows that only reads use the field.
-  const bool casLeavesFoundUnset_ =
-      readsTellFound_ && anySuccess([](const Call& call, const Operation& operation) {
-        return operation.expected != nil && call.success.hasFound == false;
-      });
   const bool casTellsValues_ = anySuccess([this](const Call& call, const Operation&) {
     return call.function == Function::CompareAndSet && values_.countOf(call.result) > 1u;
+  });
+  const bool storesNumbers_ = std::ranges::any_of(history_.operations, [this](const Operation& it) {
+    return stores(it.function) && values_.countOf(it.argument).has_value();
   });
   const bool writesTellOld_ =
       (isOf(ObjectKind::Register) || isOf(ObjectKind::KeyValue)) &&
