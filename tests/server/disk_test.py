@@ -143,7 +143,7 @@ class Isolated(SmallDisks):
         shown = json.loads(run(*admin, "--json", "status").stdout)["alarms"]
         self.assertLessEqual({"diskFull", "noRoom"}, {each["name"] for each in shown})
         status = run(*admin, "status")
-        self.assertEqual(status.returncode, 0)
+        self.assertEqual(status.returncode, 1)
         self.assertRegex(status.stdout, "(?s)(?=.*its reserved space)(?=.*No majority)")
         for member in cluster[:2]:
             os.remove(member.data / "filler")

@@ -54,6 +54,7 @@ class WrongMember(WatchedTest, RescueTest):
             self.shows(member, {"raftlab_problem": 1})
             until(lambda: "differ" in member.info()["raft_problem"], "the difference")
             self.assertEqual(marked_at(member), [])
+            self.expect(run("admin", "--server", f"127.0.0.1:{member.port}", "status"), 1, "differ")
         self.assertEqual(wrong.call("GET", "owner"), "mabel")
 
         third.start(*QUICK)

@@ -32,7 +32,7 @@ Examples:
   raftlab admin --settings /etc/raftlab/raftlab.conf backup monday.backup
 
 More: docs/server/operating.md.
-Exit codes: 0 done, 1 rejected, no leader or a member that has lost data, 2 a bad flag or no
+Exit codes: 0 done, 1 rejected, or a status without a leader or with a problem, 2 a bad flag or no
 connection, 3 unknown outcome: it may still take effect.)";
 
 constexpr int exitUnknown = 3;
@@ -46,15 +46,6 @@ int printLine(const std::string& line) {
   return isWritten ? exitSuccess : reportBadInput("cannot write the output");
 }
 
-bool reportsLostData(const Json& status) {
-  const Json alarms = status.value("alarms", Json::array());
-  return std::any_of(alarms.begin(), alarms.end(), [](const Json& alarm) {
-    const std::string name = alarm.value("name", "");
-    return name == node::alarmNameOf(Error::Code::Stale) ||
-           name == node::alarmNameOf(Error::Code::FilesLost);
-  });
-}
-
 int statusVerb(const AdminContext& admin) {
   const Result<RespReply> json = admin.call({"RAFT", "STATUS", "JSON"});
   const Result<RespReply> shown = json && !admin.json ? admin.call({"RAFT", "STATUS"}) : json;
@@ -66,9 +57,9 @@ int statusVerb(const AdminContext& admin) {
     rest.remove_prefix(std::min(end + 1, rest.size()));
   }
   const auto status = Json::parse(json->text, nullptr, false);
-  const bool hasLeader = status.contains("leader") && !status["leader"].is_null();
+  const auto has = [&](const char* key) { return status.contains(key) && !status[key].is_null(); };
   const int code = printLine(lines);
-  return hasLeader && !reportsLostData(status) ? code : exitFailure;
+  return has("leader") && !has("problem") ? code : exitFailure;
 }
 
 // Those of the status that have this value. None if it cannot be read.
