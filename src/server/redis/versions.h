@@ -55,6 +55,7 @@ constexpr bool keepsAgesAtTimeSet(MachineVersion version) { return version.value
 constexpr bool letsUsersAddEvents(MachineVersion version) { return version.value >= 6; }
 constexpr bool followsRedis74(MachineVersion version) { return version >= firstVersionOfRedis74; }
 constexpr bool parksEveryPop(MachineVersion version) { return version.value >= 7; }
+constexpr bool redeliversByDefault(MachineVersion version) { return version.value >= 7; }
 constexpr bool countsSubscribers(MachineVersion version) { return version.value >= 7; }
 constexpr bool limitsAllGrowth(MachineVersion version) { return version.value >= 7; }
 constexpr bool guardsAllData(MachineVersion version) { return version.value >= 7; }

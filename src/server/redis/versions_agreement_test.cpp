@@ -207,8 +207,10 @@ class ReleasedVersion : public testing::TestWithParam<std::uint32_t> {
     Random random = {.seed = seed};
     std::vector<Step> steps;
     const bool evicts = released >= firstEvictingVersion && seed % 4 == 0;
-    if (evicts)
-      steps.push_back({.commands = {{"CONFIG", "SET", "maxmemory-policy", "allkeys-lru"}}});
+    if (evicts) {
+      steps.push_back({.commands = {{"CONFIG", "SET", "maxmemory-policy", "allkeys-lru",
+                                     "maxmemory-databases", "0,1"}}});
+    }
     const Millis clock = 400;
     const auto isKnown = [this](const CommandSpec& row) { return isComparable(row, released); };
     laws::Generator generator(seed, clock, {.admits = isKnown, .scriptsArePlain = true});

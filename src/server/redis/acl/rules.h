@@ -98,9 +98,13 @@ std::optional<bool> allowsKey(const Rules& rules, std::string_view key, Access n
 
 // Whether the rules for channels and databases allow this subscription.
 bool maySubscribe(const Rules& rules, std::string_view name, bool isPattern);
+// These two take their matching from `steps`, and return nothing if those run out.
 // Whether a message that matches an allowed subscription may be delivered. It may not if it is a
-// keyspace notification of a forbidden database.
-bool mayDeliver(const Rules& rules, std::string_view channel);
+// keyspace notification of a forbidden database or key.
+std::optional<bool> mayDeliver(const Rules& rules, std::string_view channel,
+                               std::string_view message, std::uint64_t& steps);
+// Whether the user may learn that somebody has subscribed to this channel.
+std::optional<bool> maySeeChannel(const Rules& rules, std::string_view name, std::uint64_t& steps);
 
 // The names of categories have no `@`.
 std::vector<std::string_view> categoriesOf(const CommandSpec& command);

@@ -105,6 +105,34 @@ bool allowsDatabase(const Rules& rules, std::string_view number) {
   return !index || rules.databases[*index];
 }
 
+// The channel of a keyspace notification: `__keyspace@DATABASE__:KEY`, or
+// `__keyevent@DATABASE__:EVENT`, whose message is the key.
+struct NotificationChannel {
+  std::string_view database;
+  std::optional<std::string_view> key;
+};
+
+std::optional<NotificationChannel> asNotificationChannel(std::string_view channel) {
+  const bool hasKey = channel.starts_with("__keyspace@");
+  if (!hasKey && !channel.starts_with("__keyevent@")) return std::nullopt;
+  const std::string_view rest = channel.substr(channel.find('@') + 1);
+  constexpr std::string_view separator = "__:";
+  const std::size_t end = rest.substr(0, std::string_view("15__:").size()).find(separator);
+  if (end == std::string_view::npos) return std::nullopt;
+  return NotificationChannel{
+      rest.substr(0, end),
+      hasKey ? std::optional(rest.substr(end + separator.size())) : std::nullopt};
+}
+
+bool allowsDatabaseOfChannel(const Rules& rules, std::string_view name) {
+  const auto channel = asNotificationChannel(name);
+  return !channel || allowsDatabase(rules, channel->database);
+}
+
+std::optional<bool> unlessOutOfSteps(bool isAllowed, std::uint64_t steps) {
+  return isAllowed || steps != 0 ? std::optional(isAllowed) : std::nullopt;
+}
+
 bool allowsDatabases(const Rules& rules, const CommandSpec& command, Args args,
                      std::size_t selected) {
   if (rules.databases.all()) return true;
@@ -119,8 +147,9 @@ bool allowsDatabases(const Rules& rules, const CommandSpec& command, Args args,
     case Operands::Copy:
       return std::ranges::all_of(args.subspan(3), allows);  // only DB has a number
     default:
-      return std::ranges::all_of(channelsAmong(operands, args),
-                                 [&](std::string_view name) { return mayDeliver(rules, name); });
+      return std::ranges::all_of(channelsAmong(operands, args), [&](std::string_view name) {
+        return allowsDatabaseOfChannel(rules, name);
+      });
   }
 }
 
@@ -176,20 +205,31 @@ std::optional<bool> allowsKey(const Rules& rules, std::string_view key, Access n
   std::uint64_t steps = maxMatchSteps;
   const bool isAllowed = matchesAny(rules.keys, key, needed, steps);
   work += (maxMatchSteps - steps) * workPerMatchStep;
-  return isAllowed || steps != 0 ? std::optional(isAllowed) : std::nullopt;
+  return unlessOutOfSteps(isAllowed, steps);
 }
 
 bool maySubscribe(const Rules& rules, std::string_view name, bool isPattern) {
   std::uint64_t steps = maxMatchSteps;
-  return mayDeliver(rules, name) && allowsChannel(rules, name, isPattern, steps);
+  return allowsDatabaseOfChannel(rules, name) && allowsChannel(rules, name, isPattern, steps);
 }
 
-bool mayDeliver(const Rules& rules, std::string_view channel) {
-  if (!channel.starts_with("__keyspace@") && !channel.starts_with("__keyevent@")) return true;
-  const std::string_view rest =
-      channel.substr(channel.find('@') + 1, std::string_view("15__:").size());
-  const std::size_t end = rest.find("__:");
-  return end == std::string_view::npos || allowsDatabase(rules, rest.substr(0, end));
+std::optional<bool> mayDeliver(const Rules& rules, std::string_view channel,
+                               std::string_view message, std::uint64_t& steps) {
+  const auto notification = asNotificationChannel(channel);
+  if (!notification) return true;
+  if (!allowsDatabase(rules, notification->database)) return false;
+  const std::string_view key = notification->key.value_or(message);
+  const bool isAllowed = matchesAny(rules.keys, key, Access::None, steps);
+  return unlessOutOfSteps(isAllowed, steps);
+}
+
+std::optional<bool> maySeeChannel(const Rules& rules, std::string_view name, std::uint64_t& steps) {
+  const auto notification = asNotificationChannel(name);
+  const bool namesKey = notification && notification->key;
+  const bool isAllowed =
+      allowsDatabaseOfChannel(rules, name) && allowsChannel(rules, name, false, steps) &&
+      (!namesKey || matchesAny(rules.keys, *notification->key, Access::None, steps));
+  return unlessOutOfSteps(isAllowed, steps);
 }
 
 }  // namespace raft::redis::acl

@@ -176,8 +176,9 @@ TEST_F(AclRules, ACommandNeedsEachDatabaseThatItNames) {
          "flushall,select 0,swapdb 1 0,swapdb 0 1,move a 0,copy a b db 2 replace db 0,subscribe "
          "__keyevent@0__:del,publish __keyspace@15__:a del",
          "database");
-  EXPECT_TRUE(mayDeliver(parse(rules), "__keyspace@1__:a"));
-  EXPECT_FALSE(mayDeliver(parse(rules), "__keyspace@12__:a"));
+  std::uint64_t steps = maxMatchSteps;
+  EXPECT_EQ(mayDeliver(parse(rules), "__keyspace@1__:a", "set", steps), true);
+  EXPECT_EQ(mayDeliver(parse(rules), "__keyspace@12__:a", "set", steps), false);
   EXPECT_FALSE(maySubscribe(parse(rules), "__keyevent@0__:*", true));
 }
 

@@ -187,6 +187,30 @@ TEST_F(NamedUsers, ADeletedUsersRequestDoesNotRunAsItsNamesake) {
   EXPECT_THAT(end(ann, request), StartsWith("-NOPERM"));
 }
 
+TEST_F(NamedUsers, ASubscriberHearsOnlyOfItsOwnKeys) {
+  byAdmin("ACL SETUSER ann resetkeys %W~a:* &*\nCONFIG SET notify-keyspace-events KEA");
+  byAnn("PSUBSCRIBE *");
+  byAdmin("SET b:secret 1");
+  EXPECT_EQ(messages(), "");
+  byAdmin("RENAME b:secret a:own");
+  EXPECT_THAT(messages(), AllOf(HasSubstr("__keyspace@0__:a:own"), HasSubstr("__:rename_to"),
+                                Not(HasSubstr("secret"))));
+}
+
+TEST_F(NamedUsers, ASubscriberWhoseKeysTakeTooLongToMatchIsCutOff) {
+  byAdmin("ACL SETUSER ann resetkeys ~*" + std::string(200, '?') + "x &*");
+  byAdmin("CONFIG SET notify-keyspace-events KA");
+  byAnn("PSUBSCRIBE *");
+  byAdmin("SET " + std::string(20'000, 'k') + " 1");
+  EXPECT_EQ(ann.subscriber.loss(), pubsub::Loss::Pattern);
+}
+
+TEST_F(NamedUsers, AUserListsOnlyItsOwnChannels) {
+  byAdmin("ACL SETUSER ann resetkeys ~a:* resetchannels &a:* &__key* db=0");
+  byAdmin("SUBSCRIBE a:news b:news __keyspace@0__:a:1 __keyspace@0__:b:1 __keyspace@1__:a:1");
+  EXPECT_EQ(byAnn("PUBSUB CHANNELS"), "*2\r\n$18\r\n__keyspace@0__:a:1\r\n$6\r\na:news\r\n");
+}
+
 TEST_F(NamedUsers, ASubscriberGetsNothingThatItHasLost) {
   byAdmin("ACL SETUSER ann &*\nCONFIG SET notify-keyspace-events KA");
   byAnn("PSUBSCRIBE *");

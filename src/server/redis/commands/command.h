@@ -143,6 +143,7 @@ struct WriteCall {
   Reply& reply;
   Dataset& data;
   RequestState& request;
+  bool isInScript = false;
 
   Keyspace& keys() const { return data.open(request.database); }
   ReadCall asRead() const { return {args, reply, data, request}; }

@@ -36,7 +36,7 @@ bool loadMemorySettings(SnapshotSource& source, MemorySettings& memory) {
 // import has low revisions, too. Each write under version 5 or 6 has a shared one.
 bool Dataset::isNew(MachineVersion version) const {
   const auto isWritten = [](const Keyspace& it) { return it.revision() >= firstSharedRevision; };
-  return parksEveryPop(version) && std::ranges::none_of(databasesInUse(), isWritten);
+  return redeliversByDefault(version) && std::ranges::none_of(databasesInUse(), isWritten);
 }
 
 void Dataset::setDefaults(MachineVersion version) {

@@ -22,7 +22,7 @@ struct Layout {
 // DBSIZE and the cursor of SCAN depend on all keys of a database, so the second layout denies them.
 constexpr auto layouts = std::to_array<Layout>({
     {"db=1 ~* &* +@all -@admin", 1, [](int database, auto) { return database == 1; }, false},
-    {"db=0,1 ~a:* %R~r:* %W~w:* &a:* +@all -@admin -scan -dbsize", 0,
+    {"db=0,1 ~a:* %R~r:* %W~w:* &a:* &__key* +@all -@admin -scan -dbsize", 0,
      [](int database, std::string_view key) {
        return database < 2 && (key.starts_with("a:") || key.starts_with("w:"));
      },
@@ -116,7 +116,7 @@ class Trial {
     std::vector<Texts> all = {Client::ann, {"SELECT", std::to_string(layout_.own)}};
     if (seed_ % 3 == 0) return all;
     all.append_range(
-        std::vector<Texts>{{"HELLO", "3"}, {"PSUBSCRIBE", "*"}, {"PSUBSCRIBE", "a:*"}});
+        std::vector<Texts>{{"HELLO", "3"}, {"PSUBSCRIBE", "*"}, {"PSUBSCRIBE", "a:*", "__key*"}});
     all.push_back(seed_ % 3 == 1 ? Texts{"CLIENT", "TRACKING", "ON", "BCAST"}
                                  : Texts{"CLIENT", "TRACKING", "ON"});
     return all;

@@ -97,7 +97,12 @@ void runCommand(Sandbox& sandbox, const CommandSpec& command) {
   const std::uint64_t workBefore = call.request.work;
   call.request.wasOutOfMemory = false;
   noteReads(call.request.observer, command, sandbox.words);
-  execute(command, {sandbox.words, reply, call.data, call.request}, sandbox.script.mayOverdraw);
+  const WriteCall inner = {.args = sandbox.words,
+                           .reply = reply,
+                           .data = call.data,
+                           .request = call.request,
+                           .isInScript = true};
+  execute(command, inner, sandbox.script.mayOverdraw);
   // A script may return a value twice, as Laravel's pop does.
   call.reply.expectValue(2 * reply.largest().bytes);
   makeUnsupportedCatchable(sandbox);

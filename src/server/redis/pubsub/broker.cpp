@@ -210,14 +210,24 @@ std::optional<bool> Broker::matches(std::string_view rest, std::string_view text
   return isMatch;
 }
 
+// Each user keeps enough steps for patterns that are prefixes, so other clients cannot harm those.
+bool Broker::admits(Subscriber& subscriber, const Publication& publication) {
+  if (!subscriber.user) return true;
+  const std::uint64_t allowed = std::clamp(stepsLeft_, acl::maxCheapMatchSteps, maxStepsPerMatch);
+  std::uint64_t steps = allowed;
+  const std::optional<bool> isAllowed =
+      acl::mayDeliver(subscriber.user->rules, publication.channel, publication.message, steps);
+  stepsLeft_ -= std::min(stepsLeft_, allowed - steps);
+  if (!isAllowed) cutOff(subscriber, Loss::Pattern);
+  return isAllowed.value_or(false);
+}
+
 void Broker::deliver(Publication& publication, const Audience& audience,
                      const std::string* pattern) {
   std::shared_ptr<const Frame> inResp2;
   std::shared_ptr<const Frame> inResp3;
   for (const auto& [id, subscriber] : audience) {
-    if (subscriber->loss_) continue;
-    if (subscriber->user && !acl::mayDeliver(subscriber->user->rules, publication.channel))
-      continue;
+    if (subscriber->loss_ || !admits(*subscriber, publication)) continue;
     auto& frame = subscriber->protocol_ == Protocol::Resp3 ? inResp3 : inResp2;
     if (!frame) frame = frameOf(publication, pattern, subscriber->protocol_);
     // An accepted message fits twice: for its channel, and for a pattern.

@@ -28,7 +28,7 @@ enum class Kind : std::uint8_t { Channel, Pattern, ShardChannel };
 // Why a subscriber is cut off.
 enum class Loss : std::uint8_t {
   Slow,      // the subscriber's unread messages take too much memory
-  Pattern,   // matching its pattern takes too long
+  Pattern,   // matching its pattern, or its user's, takes too long
   Snapshot,  // the member has skipped entries
   Revoked,   // its user has lost the right to a subscription
 };
@@ -65,7 +65,7 @@ class Subscriber {
   // Such a client gets only Sentinel's events, and is in no count of subscribers. Set it before the
   // first command.
   bool isAtSentinelPort = false;
-  // Null for `default`. A user gets no keyspace notification of a database that it may not use.
+  // Null for `default`. A user gets keyspace notifications only of its own databases and keys.
   acl::UserPointer user = {};
 
  private:
@@ -136,6 +136,7 @@ class Broker {
   void remove(Kind kind, std::string_view name, const Subscriber& subscriber);
   void deliverByPatterns(Publication& publication);
   std::optional<bool> matches(std::string_view rest, std::string_view text);
+  bool admits(Subscriber& subscriber, const Publication& publication);
   void deliver(Publication& publication, const Audience& audience, const std::string* pattern);
   std::shared_ptr<const Frame> frameOf(Publication& publication, const std::string* pattern,
                                        Protocol protocol);

@@ -12,10 +12,13 @@
 namespace raft::redis::pubsub {
 namespace {
 
-// Before version 7 the store knows no subscriber, and libraries take 0 for "nobody listens".
+// Only a script gets the store's number, since a session counts for itself. Before version 7 the
+// store knows no subscriber, and libraries take 0 for "nobody listens".
 std::uint64_t countReceivers(const WriteCall& call, Kind kind, std::string_view channel) {
   RequestState& request = call.request;
-  if (!countsSubscribers(request.version)) return request.version.value >= 3 ? 1 : 0;
+  if (!call.isInScript || !countsSubscribers(request.version)) {
+    return request.version.value >= 3 ? 1 : 0;
+  }
   const SubscriberCounts& counts = call.data.subscribers;
   if (kind == Kind::ShardChannel) return counts.ofName(shardChannelLetter, channel);
   const std::uint64_t budget = request.work < maxWork ? maxStepsPerMatch : acl::maxCheapMatchSteps;
@@ -25,7 +28,6 @@ std::uint64_t countReceivers(const WriteCall& call, Kind kind, std::string_view 
   return counts.ofName(channelLetter, channel) + byPatterns;
 }
 
-// Only a script gets the store's reply. A session counts for itself, under any version.
 template <Kind kind>
 void publish(const WriteCall& call) {
   const std::string_view channel = call.args[1];
@@ -96,6 +98,9 @@ void listChannels(RespSession& session, Args args, Reply& reply) {
   for (const std::string_view name : session.server().census.names(kind)) {
     std::optional<bool> isMatch = args.size() == 2 || (name.empty() && args[2].empty());
     if (args.size() == 3 && !name.empty()) isMatch = globMatchesInSteps(args[2], name, steps);
+    if (isMatch == true && session.user()) {
+      isMatch = acl::maySeeChannel(session.user()->rules, name, steps);
+    }
     if (!isMatch) return refuseAtLimit(session, PassedLimit::Pattern, reply);
     if (!*isMatch) continue;
     names.emplace_back(name);
