@@ -249,6 +249,7 @@ class Results(Case):
         self.gives(OK, in_turn(missing, PUT, {**missing, "found": True}))
         unset = op("cas", old=1, new=2, swapped=True, found=False)
         self.refuses(2, "key exists", in_turn(PUT, missing, seen, unset))
+        self.gives(OK, in_turn(op("cas", old=None, new=1, swapped=True, found=False), seen))
 
     def test_a_zero_may_be_a_mismatch(self) -> None:
         for (old, new), output in itertools.product(((0, 1), (1, 0), (1, 2)), (0, {"value": 0})):
@@ -266,9 +267,9 @@ class Results(Case):
             self.gives(OK, puts(missing, "a", "b"))
             self.refuses(1, "previous value", puts(missing, "a", missing))
         self.refuses(1, "previous value", puts(None, "a", "a"))
-        for last, code in ((6, OK), (5, BAD)):
+        for results, code in (((0, 2, 1), OK), ((0, 2, 2), BAD), ((0, 0, 1), BAD), ((0, 0, 0), OK)):
             self.gives(code, in_turn(*(op("put", value=new, output=old)
-                                       for new, old in ((5, 0), (6, 5), (7, last)))))
+                                       for new, old in zip((2, 1, 3), results))))
         call, answer = pair("write", 2)
         self.gives(OK, [WRITE[0], {**WRITE[1], "value": None}, call, {**answer, "value": 1}])
 

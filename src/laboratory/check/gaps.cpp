@@ -70,6 +70,19 @@ class GapFinder {
     });
   }
 
+  // Whether the numbers that writes return may be previous values. One constant 0 or 1 is a status.
+  bool mayWritesTellNumbers() const {
+    std::set<std::uint64_t> results;
+    bool storesNumbers = false;
+    for (const auto& [call, operation] : std::views::zip(calls_, history_.operations)) {
+      storesNumbers |= stores(call.function) && values_.countOf(operation.argument).has_value();
+      const std::optional<std::uint64_t> result = values_.countOf(call.result);
+      const bool isEcho = call.result == call.argument;
+      if (call.function == Function::Write && result && !isEcho) results.insert(*result);
+    }
+    return storesNumbers && (results.size() > 1 || results.upper_bound(1) != results.end());
+  }
+
   bool isOf(ObjectKind kind) const { return history_.model->kind == kind; }
   void open(std::uint32_t line, std::string sentence) {
     history_.doubts.add(Doubt::Kind::Open, {line, 1}, std::move(sentence));
@@ -179,7 +192,7 @@ class GapFinder {
   void lookAtFound(const Call& call, Operation operation) {
     const std::optional<bool> found = call.success.hasFound;
     const bool differs = call.outcome == linear::Outcome::Mismatch;
-    if (!found || (*found && !differs)) return;
+    if (!found || (!differs && (*found || operation.expected == nil))) return;
     operation.expected = nil;
     if (!*found) {
       operation.function = Function::Read;
@@ -266,7 +279,7 @@ class GapFinder {
     if (endingOfWord(word) == Ending::Done) return true;
     switch (call.function) {
       case Function::Write:
-        if (storesNumbers_ && values_.countOf(result) > 1U) return false;  // it may be the old one
+        if (writesMayTellNumbers_ && values_.countOf(result)) return false;
         [[fallthrough]];
       case Function::Append:
       case Function::Enqueue:
@@ -324,9 +337,7 @@ class GapFinder {
   const bool casTellsValues_ = anySuccess([this](const Call& call, const Operation&) {
     return call.function == Function::CompareAndSet && values_.countOf(call.result) > 1u;
   });
-  const bool storesNumbers_ = std::ranges::any_of(history_.operations, [this](const Operation& it) {
-    return stores(it.function) && values_.countOf(it.argument).has_value();
-  });
+  const bool writesMayTellNumbers_ = mayWritesTellNumbers();
   const bool writesTellOld_ =
       (isOf(ObjectKind::Register) || isOf(ObjectKind::KeyValue)) &&
       anySuccess([this](const Call& call, const Operation& operation) {
