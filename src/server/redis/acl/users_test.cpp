@@ -209,6 +209,8 @@ TEST_F(NamedUsers, AUserListsOnlyItsOwnChannels) {
   byAdmin("ACL SETUSER ann resetkeys ~a:* resetchannels &a:* &__key* db=0");
   byAdmin("SUBSCRIBE a:news b:news __keyspace@0__:a:1 __keyspace@0__:b:1 __keyspace@1__:a:1");
   EXPECT_EQ(byAnn("PUBSUB CHANNELS"), "*2\r\n$18\r\n__keyspace@0__:a:1\r\n$6\r\na:news\r\n");
+  EXPECT_EQ(byAnn("PUBSUB NUMSUB a:news b:news"),
+            "*4\r\n$6\r\na:news\r\n:1\r\n$6\r\nb:news\r\n:0\r\n");
 }
 
 TEST_F(NamedUsers, ASubscriberGetsNothingThatItHasLost) {

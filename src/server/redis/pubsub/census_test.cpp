@@ -152,6 +152,13 @@ TEST_F(Censuses, ReportNothingUntilTheDisksHaveSpace) {
   EXPECT_EQ(ask("publish a x"), ":1\r\n");
 }
 
+TEST_F(Censuses, HoldNoClientThatLeavesNothing) {
+  RespSession named{members[0].service, 4, "named"};
+  members[0].talk(named, "client setname worker\n");
+  ask("unsubscribe\npunsubscribe a*");
+  EXPECT_FALSE(census(0).holds(1));
+}
+
 TEST_F(Censuses, HoldAConfirmationUntilAllCountIt) {
   members[1].talk(*one, "psubscribe * a?c ab* abc [ab]bc abc* abcd* b* ab\n");
   EXPECT_TRUE(census(1).holds(11));

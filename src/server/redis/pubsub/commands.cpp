@@ -2,6 +2,7 @@
 #include "redis/pubsub/commands.h"
 
 #include <array>
+#include <ranges>
 
 #include "redis/commands/collections.h"
 #include "redis/commands/glob.h"
@@ -73,6 +74,7 @@ template <Kind kind>
 void unsubscribe(RespSession& session, Args args, Reply& reply) {
   Subscriber& subscriber = session.subscriber;
   const Subscriber::Names& own = subscriber.names(kind);
+  const std::size_t before = own.size();
   const auto leave = [&](std::string_view name) {
     subscriber.unsubscribe(kind, name);
     confirm(kind, "unsubscribe", name, subscriber, reply);
@@ -83,7 +85,13 @@ void unsubscribe(RespSession& session, Args args, Reply& reply) {
     while (!own.empty()) leave(std::string(*own.begin()));
   }
   reportClient(session);
-  session.server().census.holdUntilReported(session.client.id);
+  // A member without a quorum reports nothing, and closes only those that have subscriptions.
+  if (own.size() != before) session.server().census.holdUntilReported(session.client.id);
+}
+
+std::optional<bool> maySee(const RespSession& session, std::string_view name,
+                           std::uint64_t& steps) {
+  return session.user() ? acl::maySeeChannel(session.user()->rules, name, steps) : true;
 }
 
 template <Kind kind>
@@ -98,9 +106,7 @@ void listChannels(RespSession& session, Args args, Reply& reply) {
   for (const std::string_view name : session.server().census.names(kind)) {
     std::optional<bool> isMatch = args.size() == 2 || (name.empty() && args[2].empty());
     if (args.size() == 3 && !name.empty()) isMatch = globMatchesInSteps(args[2], name, steps);
-    if (isMatch == true && session.user()) {
-      isMatch = acl::maySeeChannel(session.user()->rules, name, steps);
-    }
+    if (isMatch == true) isMatch = maySee(session, name, steps);
     if (!isMatch) return refuseAtLimit(session, PassedLimit::Pattern, reply);
     if (!*isMatch) continue;
     names.emplace_back(name);
@@ -122,10 +128,17 @@ std::uint64_t subscribersOf(const ServerContext& server, Kind kind, std::string_
 
 template <Kind kind>
 void countSubscribers(RespSession& session, Args args, Reply& reply) {
-  reply.array(2 * (args.size() - 2));
+  std::vector<std::uint64_t> counts;
+  std::uint64_t steps = globStepBudget;
   for (const std::string_view name : args.subspan(2)) {
+    const std::optional<bool> isVisible = maySee(session, name, steps);
+    if (!isVisible) return refuseAtLimit(session, PassedLimit::Pattern, reply);
+    counts.push_back(*isVisible ? subscribersOf(session.server(), kind, name) : 0);
+  }
+  reply.array(2 * counts.size());
+  for (const auto& [name, count] : std::views::zip(args.subspan(2), counts)) {
     reply.bulk(name);
-    replyWithCount(reply, subscribersOf(session.server(), kind, name));
+    replyWithCount(reply, count);
   }
 }
 
