@@ -209,6 +209,43 @@ def far_standby(program: pathlib.Path, rounds: int, table: Table) -> None:
             table.add({"Call": title, "p50": f"{statistics.median(micros) / 1000:.2f} ms"})
 
 
+def far_transfer(program: pathlib.Path, mebibytes: int, table: Table) -> None:
+    round_trip = 0.06
+    with contextlib.ExitStack() as stack:
+        wire = Wire(stack, round_trip, 4)
+        wire.colocate(wire.hosts[:3])
+        for host in wire.hosts:  # with small packets, the router would be the limit
+            host.run("ip link set wire mtu 65000")
+        cluster = Cluster(program, 2 * mebibytes * MIB, stack, wire)
+        cluster.leader.ask(f"grow {mebibytes}")
+        cluster.leader.ask("snapshot")
+        before = cluster.leader.peak_bytes()
+        standby = cluster.start(["standby"])
+        begin = time.monotonic()
+        cluster.leader.ask(f"begin-add {cluster.addresses[3]}")
+        standby.wait_until(lambda: bool(standby.ask("status")["snapshotIndex"]), "a snapshot")
+        rate = mebibytes / (time.monotonic() - begin)
+        standby.ask("writes")
+        table.note = ("A new standby is 60 ms away. The time is from its addition until it has"
+                      " the snapshot on disk.")
+        table.add({"State": f"{mebibytes:,} MiB", "MiB/s": f"{rate:.0f}",
+                   "MiB per round trip": f"{rate * round_trip:.1f}",
+                   "Leader's extra RSS": f"{(cluster.leader.peak_bytes() - before) / MIB:.0f} MiB",
+                   "Standby's RSS - state": f"{standby.peak_bytes() / MIB - mebibytes:.0f} MiB"})
+
+
+def long_reads(program: pathlib.Path, rounds: int, table: Table) -> None:
+    with running(program, 64 * MIB) as cluster:
+        cluster.leader.ask("grow 32")
+        calls = [(call, threads) for call in ("read", "view") for threads in (1, 2)]
+        results = [[cluster.leader.ask(f"scan-{call} {threads}") for call, threads in calls]
+                   for _ in range(rounds)]
+        table.note = f"Each read sums 32 MiB. Medians of {rounds} alternating rounds."
+        for (call, threads), counts in zip(calls, zip(*results)):
+            table.add({"Call": f"`{call}`", "Threads": str(threads),
+                       "Reads/s": f"{statistics.median(counts):,.0f}"})
+
+
 def measure(program: pathlib.Path, quick: bool, report: Report) -> None:
     if not program.exists():
         print("The runtime is not built, so it is not measured.")
@@ -222,3 +259,10 @@ def measure(program: pathlib.Path, quick: bool, report: Report) -> None:
             far_standby(program, 1 if quick else 7, table)
         except Unavailable as why:
             table.note = f"This is not measured, since {why}"
+    with report.table("A snapshot for another region") as table:
+        try:
+            far_transfer(program, 100 if quick else 1024, table)
+        except Unavailable as why:
+            table.note = f"This is not measured, since {why}"
+    with report.table("Long reads") as table:
+        long_reads(program, 1 if quick else 5, table)

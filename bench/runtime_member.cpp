@@ -1,6 +1,7 @@
 // One member of the runtime's benchmark. bench/runtime.py writes orders to its input, one in a
 // line, and it answers each with a line of JSON. It stops at the end of its input.
 #include <iostream>
+#include <numeric>
 #include <stdexcept>
 
 #include "bench/runtime_parts.h"
@@ -48,6 +49,8 @@ class Orders {
     if (order == "time-local")
       return medianMicros(
           [&] { valueOf(replica_.readLocal(writesOf, {.maxAge = std::chrono::seconds(1)})); });
+    if (order == "scan-view" || order == "scan-read")
+      return scans(argument<int>(), order == "scan-view");
     if (order == "finish" && load_) return load_->finish();
     if (order == "grow") {
       for (int mebibytes = argument<int>(); mebibytes > 0; --mebibytes) {
@@ -55,8 +58,12 @@ class Orders {
       }
     } else if (order == "callbacks" || order == "threads") {
       load_ = std::make_unique<Load>(replica_, argument<int>(), order == "threads");
+    } else if (order == "snapshot") {
+      valueOf(replica_.snapshot());
     } else if (order == "probe") {
       probe_ = std::make_unique<Probe>(replica_);
+    } else if (order == "begin-add") {
+      replica_.add(argument<std::string>(), nullptr, std::chrono::minutes(5));
     } else if (order == "add") {
       valueOf(replica_.add(argument<std::string>(), std::chrono::minutes(5)));
     } else {
@@ -67,6 +74,32 @@ class Orders {
 
  private:
   static std::uint64_t writesOf(const Pages& pages) { return pages.state().writes; }
+
+  static std::uint64_t sumOf(const Pages::State& state) {
+    std::uint64_t sum = 0;
+    for (const auto& page : state.pages)
+      sum = std::accumulate(page->bytes.begin(), page->bytes.end(), sum);
+    return sum;
+  }
+  // How often so many threads sum up the whole state in a second.
+  std::string scans(int threads, bool usesViews) const {
+    const auto scanOnLoop = [](const Pages& pages) { return sumOf(pages.state()); };
+    const std::uint64_t right = valueOf(replica_.read(scanOnLoop));
+    const auto scan = [&, end = Clock::now() + std::chrono::seconds(1)] {
+      int count = 0;
+      for (; Clock::now() < end; ++count) {
+        if ((usesViews ? sumOf(*valueOf(replica_.view())) : valueOf(replica_.read(scanOnLoop))) !=
+            right)
+          throw std::runtime_error("A scan has given a wrong sum.");
+      }
+      return count;
+    };
+    std::vector<std::future<int>> counts(threads);
+    for (auto& each : counts) each = std::async(std::launch::async, scan);
+    int all = 0;
+    for (auto& each : counts) all += each.get();
+    return std::to_string(all);
+  }
 
   std::string status() const {
     const Status status = replica_.status();

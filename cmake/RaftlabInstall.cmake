@@ -22,6 +22,10 @@ if(TARGET raftlab_node)
   install(EXPORT raftlab-runtime NAMESPACE raftlab:: FILE raftlab-runtime-targets.cmake
           DESTINATION ${package_dir})
 endif()
+if(TARGET raftlab_sqlite)
+  install(EXPORT raftlab-sqlite NAMESPACE raftlab:: FILE raftlab-sqlite-targets.cmake
+          DESTINATION ${package_dir})
+endif()
 if(RAFTLAB_BUILD_RUNTIME AND PROJECT_IS_TOP_LEVEL)
   install(CODE "
     if(NOT EXISTS \"${PROJECT_BINARY_DIR}/libraftlab_runtime.a\")

@@ -46,8 +46,11 @@ raftlab_floor(wal INSTALL EXPORT runtime LINKS raft)
 raftlab_floor(node INSTALL EXPORT runtime LINKS machine wal raft
               TEST_LINKS properties linear trace text)
 raftlab_floor(runtime INSTALL EXPORT runtime LINKS node machine wal raft REQUIRES openssl)
-if(PROJECT_IS_TOP_LEVEL)
-  target_compile_definitions(raftlab_node PUBLIC $<BUILD_INTERFACE:RAFTLAB_WARN_UNUSED_RESULT>)
+
+find_package(SQLite3 3.38 QUIET)
+if(SQLite3_FOUND)
+  raftlab_floor(sqlite INSTALL EXPORT sqlite LINKS runtime node machine raft REQUIRES sqlite3)
+  target_link_libraries(raftlab_sqlite PUBLIC SQLite3::SQLite3)
 endif()
 
 foreach(floor IN ITEMS wal node runtime)

@@ -7,13 +7,13 @@
 # Under sanitizers, CI runs the GoogleTests of what reads a network or a data folder, has threads or
 # manages memory. The others are `thorough` there, so CI compiles the laboratory only once.
 set(RAFTLAB_SANITIZED_IN_CI
-    "^[a-z]+/(posix|kv|machine|wal|node|runtime|redis|serve|torment|simulator)/"
+    "^[a-z]+/(posix|kv|machine|wal|node|runtime|sqlite|redis|serve|torment|simulator)/"
     "^core/raft/(assert|codec|command|configuration|log|log_compaction|one_of|server_set)_test")
 set(RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI "raftlab|raftlab-small|own_rules|bank_hunt")
 list(JOIN RAFTLAB_SANITIZED_IN_CI "|" RAFTLAB_SANITIZED_IN_CI)
 
 # The tests of these floors use no support of those below, such as the node's simulator.
-set(RAFTLAB_WITHOUT_SUPPORT runtime redis serve torment)
+set(RAFTLAB_WITHOUT_SUPPORT runtime sqlite redis serve torment)
 
 # A test that computes takes so many of ctest's slots, and one that waits takes one
 # (tools/checks.sh).

@@ -1,47 +1,40 @@
 // A replicated SQLite database (docs/database.md). It answers each line of its input.
-#include "database.h"
-
-#include <algorithm>
-#include <cstdlib>
+#include <format>
 #include <iostream>
-#include <thread>
 
-#include <raftlab/runtime/replica.h>
+#include <raftlab/sqlite/database.h>
 
-using Replica = raft::Replica<Database>;
+using raft::sqlite::Database;
 
-std::string shown(const auto& result) {
-  if (!result) {
-    const bool isUnknown = result.error().kind == raft::Error::Kind::Unknown;
-    return (isUnknown ? "unknown: " : "not done: ") + result.error().message;
-  }
-  if constexpr (requires { result->size(); }) return result->empty() ? "done" : *result;
-  return "done";
+std::string shown(const raft::Error& error) {
+  if (error.code == raft::Error::Code::BadSql) return "error: " + error.message;
+  return (error.kind == raft::Error::Kind::Unknown ? "unknown: " : "not done: ") + error.message;
 }
 
-// Under version 1, a command must name the rules of the members that are not upgraded yet.
-std::string change(Replica& replica, const ReleaseNote& note, const std::string& sql) {
-  for (int tries = 0; replica.status().version < 2; ++tries) {
-    if (const auto met = replica.read([](const Database&) {}); !met) return shown(met);
-    const auto isOld = [](const auto& each) {
-      return each.knownVersion == raft::MachineVersion{1};
-    };
-    const bool isNew =
-        note.release().empty() && std::ranges::none_of(replica.status().members, isOld);
-    const std::string label = ReleaseNote::label(isNew ? "0.15.0" : note.release());
-    if (note.rulesOf(label)) return shown(replica.propose(label + sql));
-    if (tries == 100) return "not done: start all members with this program, or " + note.advice();
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+std::string shown(const raft::sqlite::Rows& rows) {
+  std::string text;
+  for (const auto& row : rows) {
+    for (const raft::sqlite::Value& value : row) {
+      text += &value == row.data() ? " " : "|";
+      if (const auto* words = std::get_if<std::string>(&value)) text += *words;
+      if (const auto* number = std::get_if<std::int64_t>(&value)) text += std::to_string(*number);
+      if (const auto* real = std::get_if<double>(&value)) text += std::format("{}", *real);
+      if (std::holds_alternative<raft::sqlite::Blob>(value)) text += raft::sqlite::literal(value);
+    }
   }
-  return shown(replica.propose(sql));
+  return text.erase(0, 1);
 }
 
-std::string answer(Replica& replica, const ReleaseNote& note, const std::string& line) {
+using Answer = std::expected<std::string, raft::Error>;  // empty for a success without rows
+
+Answer answer(Database& database, const std::string& line) {
   const std::chrono::hours patience(1);
-  if (line == ".snapshot") return shown(replica.snapshot(patience));
-  if (line.starts_with(".backup ")) return shown(replica.backup(line.substr(8), patience));
-  if (sqlite3_strnicmp(line.c_str(), "SELECT", 6) != 0) return change(replica, note, line);
-  return shown(replica.read([&](const Database& state) { return state.query(line); }));
+  const auto nothing = [](auto...) { return std::string(); };
+  if (line == ".snapshot") return database.replica().snapshot(patience).transform(nothing);
+  if (line.starts_with(".backup "))
+    return database.replica().backup(line.substr(8), patience).transform(nothing);
+  if (sqlite3_strnicmp(line.c_str(), "SELECT", 6) != 0) return database.execute(line);
+  return database.query(line).transform([](const auto& rows) { return shown(rows); });
 }
 
 int main(int argc, char** argv) try {
@@ -52,28 +45,23 @@ int main(int argc, char** argv) try {
                  "[bootstrap|cluster|join ADDRESS... | restore FILE | recover]\n";
     return 2;
   }
-  // SQL's 'localtime' must be the same at all members.
-  ::setenv("TZ", "UTC", 1);  // NOLINT(concurrency-mt-unsafe): no other thread runs yet
   raft::Options options{.data = argv[1], .address = argv[2]};
   if (mode == "bootstrap") options.bootstrap.assign(argv + 4, argv + argc);
   if (mode == "cluster") options.cluster.assign(argv + 4, argv + argc);
   if (mode == "join") options.join.assign(argv + 4, argv + argc);
   options.log = [](const std::string& sentence) { std::cerr << "log: " + sentence + "\n"; };
-  const auto make = [&] { return Database(options.data + "/state.db"); };
-  const ReleaseNote note(options.data + "/state.db");
-  note.writeIfInherited(options.data);
   raft::Result<> ready;
-  if (mode == "restore") ready = Replica::restore(options, argv[4], make);
-  if (mode == "recover") ready = Replica::recover(options.data, make);
-  auto replica = ready ? Replica::open(options, make) : std::unexpected(ready.error());
-  if (!replica) {
-    std::cerr << "database: " << replica.error().message << '\n';
+  if (mode == "restore") ready = Database::restore(options, argv[4]);
+  if (mode == "recover") ready = Database::recover(options.data);
+  auto database = ready ? Database::open(options) : std::unexpected(ready.error());
+  if (!database) {
+    std::cerr << "database: " << database.error().message << '\n';
     return 1;
   }
-  // A new member then gets the store, and not the commands of an earlier release.
-  if (!note.release().empty()) options.log("Snapshot: " + answer(*replica, note, ".snapshot"));
-  for (std::string line; std::getline(std::cin, line);)
-    std::cout << answer(*replica, note, line) + "\n";
+  for (std::string line; std::getline(std::cin, line);) {
+    const Answer text = answer(*database, line);
+    std::cout << (!text ? shown(text.error()) : text->empty() ? "done" : *text) + "\n";
+  }
 } catch (const std::exception& error) {
   std::cerr << "database: " << error.what() << '\n';
   return 1;

@@ -23,7 +23,7 @@ base  esbuild             esbuild                  esbuild 0.17
 runtime,server libasio-dev   <asio.hpp>            standalone Asio 1.22
 runtime,server libxxhash-dev <xxhash.h>            xxHash 0.8
 runtime,server libssl-dev    <openssl/ssl.h>       OpenSSL 3
-runtime,test,bench libsqlite3-dev <sqlite3.h>      SQLite 3.30, for an example
+runtime,test,bench libsqlite3-dev <sqlite3.h>      SQLite 3.38
 server liblua5.1-0-dev    <lua5.1/lua.hpp>         Lua 5.1, compiled as C
 server lua-cjson-dev      <lua5.1/lua-cjson.h>     Lua CJSON 2.1
 server lua-bitop-dev      <lua5.1/lua-bitop.h>     Lua BitOp 1.0

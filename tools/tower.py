@@ -25,6 +25,7 @@ BELOW: dict[str, tuple[str, ...]] = {
     "wal": ("raft",),
     "node": ("machine", "wal", "raft"),
     "runtime": ("node", "machine", "wal", "raft"),
+    "sqlite": ("runtime", "node", "machine", "raft"),
     "redis": ("machine", "raft"),
     "serve": ("redis", "runtime", "node", "wal", "machine", "trace", "text", "raft", "posix"),
     "torment": ("serve", "runtime", "node", "linear", "text", "raft", "posix"),
@@ -118,11 +119,13 @@ ALLOWED = {
     ("src/core/linear/client_history.cpp", "<cstdio>"),
     ("src/core/linear/client_history.cpp", "fprintf"),
     # These add the place to an exception of the user's class. No source of the lab includes them.
-    ("src/core/machine/replicated.h", "<stdexcept>"),
+    ("src/core/machine/save_check.h", "<stdexcept>"),
     *(("src/core/machine/replicated.cpp", word)
       for word in ("<stdexcept>", "try", "catch", "throw")),
-    # A trial call of the user's save() may throw. No source of the lab includes it.
-    *(("src/core/machine/machine.h", word) for word in ("try", "catch")),
+    *(("src/core/machine/save_check.cpp", word)
+      for word in ("<exception>", "try", "catch", "throw")),
+    # A save on a worker shares two flags with the loop.
+    ("src/core/machine/save_check.h", "<atomic>"),
     # No source of the lab includes it.
     ("src/laboratory/scenario/run/assertions.h", "<exception>"),
     # Lua's heap needs addresses of its own, and keeps nothing that a script can see.

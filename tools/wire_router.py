@@ -118,7 +118,7 @@ class Router:
             # Unlike poll, select can wait for less than a millisecond.
             for ready in select.select([0, *self.devices], [], [], self.deliver())[0]:
                 if ready != 0:
-                    self.take(self.devices.index(ready), os.read(ready, 2048))
+                    self.take(self.devices.index(ready), os.read(ready, 1 << 16))
                 elif line := sys.stdin.readline():
                     name, *arguments = json.loads(line)
                     getattr(self, name)(*arguments)

@@ -17,7 +17,6 @@ class Examples(BankTest):
         for line, answer in start["answers"]:
             self.assertEqual(member.insist(line), answer, f"\n{start['run']}: {line}\n{CORRECT}")
         self.assertEqual(member.end(), 0)
-        self.assertNotIn("another state than at its first start", member.log.read_text("utf-8"))
 
     def test_their_data_opens_whole(self):
         for release in releases_with("examples"):

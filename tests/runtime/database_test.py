@@ -157,7 +157,7 @@ class Database(BankTest):
             self.assertEqual(set(rows) - self.answers.keys(), set(range(1000)))
         self.give_file(3, 5)
         self.assertEqual(self.start(3, "join", self.addresses[0]).end(), 1)
-        self.assertIn("has data of its own", self.members[3].log.read_text("utf-8"))
+        self.assertIn("has data, but no mark", self.members[3].log.read_text("utf-8"))
 
     def test_a_file_is_written_again_after_a_failed_sync(self):
         self.give_file(0, 1000)
@@ -174,9 +174,7 @@ class Database(BankTest):
         self.assertTrue("12raftlab_asio" in symbols)
         self.assertEqual(re.findall(r"(?: |N4)asio\w*", symbols), [])
 
-    def test_founders_with_equal_files_serve_them(self):
-        for place in range(3):
-            self.give_file(place, 10)
-            self.start(place, "cluster", *self.addresses[:3])
-        for place in range(3):
-            self.assertEqual(self.insist(place, "SELECT count(*) FROM t"), "10")
+    def test_one_of_several_founders_may_bring_no_file(self):
+        self.give_file(0, 10)
+        self.assertEqual(self.start(0, "cluster", *self.addresses[:3]).end(), 1)
+        self.assertIn("only its own address", self.members[0].log.read_text("utf-8"))

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "machine/request_id.h"
 #include "machine/state_machine.h"
 #include "raft/server_set.h"
 #include "raft/types.h"
@@ -35,6 +36,11 @@ struct CommandBatch {
   std::uint64_t sequence = 0;     // rises within a session, and is never 0
   std::uint64_t after = 0;        // the batch that must be applied first; 0: none
   std::vector<std::string_view> commands = {};
+};
+// The same for commands that their clients may send again, through any member.
+struct ClientBatch {
+  CommandBatch batch = {};
+  std::vector<RequestId> ids = {};  // one for each command
 };
 
 // The following payloads are idempotent.
@@ -77,7 +83,7 @@ struct PromoteStandby {  // makes it an ordinary member, which votes once it has
 
 using Payload =
     std::variant<CommandBatch, Bootstrap, UpdateMember, AddMember, BeginRemoval, FinishRemoval,
-                 CompareDigests, RaiseVersion, SetTime, AddStandby, PromoteStandby>;
+                 CompareDigests, RaiseVersion, SetTime, AddStandby, PromoteStandby, ClientBatch>;
 
 // The command of a log entry: an encoded Payload, with the cluster's time and a random seed.
 struct StampedPayload {

@@ -7,11 +7,11 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
+#include "machine/contract.h"
 #include "machine/forms.h"
 #include "machine/mark.h"
-#include "machine/near_misses.h"
+#include "machine/save_check.h"
 #include "machine/state_machine.h"
 
 namespace raft::machine {
@@ -37,18 +37,18 @@ class Machine {
   virtual bool keepsState() const { return false; }
   virtual Mark storedMark() const { return {}; }
   virtual void commit(const Mark& /*mark*/) {}
-  virtual bool syncs() const { return false; }
   virtual void sync(const Mark& /*mark*/) {}
-  // Nothing if the type has no hasData().
-  virtual std::optional<bool> hasData() const { return std::nullopt; }
+  virtual bool hasData() const { return false; }
   // Whether a function from freeze() still exists. load() requires that none does.
   virtual bool hasViews() const { return false; }
-  // As in near_misses.h.
-  virtual std::vector<std::string> nearMisses() const { return {}; }
-  // Whether an exception from the source would terminate the program.
-  virtual bool readsInNoexcept() const { return false; }
-  // Drops the state, as load() does first.
-  virtual void dropState() {}
+  // Loads what save() has just written into a second object, and drops that. Throws if it does not
+  // get the same state. Requires comparesSaves().
+  virtual void tryLoad(std::string_view /*saved*/) const {}
+  // As in SaveCheck. Any thread may call these.
+  virtual bool comparesSaves() const { return false; }
+  virtual std::optional<std::uint64_t> hashOfNew() const { return std::nullopt; }
+  // Call it before the first save or load.
+  virtual void useFlags(const std::shared_ptr<SaveFlags>& /*flags*/) {}
 
   // The version in force for the present state. The runtime sets it, and a save tells its sink.
   MachineVersion version = 1;
@@ -56,62 +56,64 @@ class Machine {
   mutable bool isCorrupt = false;
 };
 
-// How far the size of a save is from `size`. Nothing if save() throws, or must wait for a commit.
-// It is inline, since users of the simulator include this header without linking its library.
-inline std::optional<std::uint64_t> distanceOfSave(const Machine& machine, std::uint64_t size) {
-  if (machine.keepsState()) return std::nullopt;
-  struct Counter final : SnapshotSink {
-    void write(std::string_view bytes) override { count += bytes.size(); }
-    std::uint64_t count = 0;
-  } saved;
-#ifdef __cpp_exceptions
-  try {
-    machine.save(saved);
-  } catch (...) {
-    return std::nullopt;
-  }
-#else
-  machine.save(saved);
-#endif
-  return saved.count < size ? size - saved.count : saved.count - size;
-}
-
-template <StateMachine M>
-class MachineOf final : public Machine {
+template <class M>
+class MachineOf final : public Machine, Contract<M> {
  public:
   // `make` returns the state before the first command.
   explicit MachineOf(std::function<M()> make = [] { return M(); })
-      : make_(std::move(make)), state_(new M(make_())), knownVersion_(knownVersionOf(*state_)) {}
+      : make_(std::move(make)), state_(new M(make_())), knownVersion_(knownVersionOf(*state_)) {
+    if constexpr (Freezes<M>) {
+      if (check_->watchesViews())
+        viewOfNew_ = [held = view()](SnapshotSink& sink) { saveTo(sink, *held); };
+    }
+  }
 
   const M& state() const { return *state_; }
+  // What freeze() of the class returns. It keeps its object alive, also across a load.
+  auto view() const {
+    struct Held {
+      std::shared_ptr<M> owner;
+      ViewOf<M> view;
+    };
+    const std::shared_ptr<Held> held(new Held{state_, state_->freeze()});
+    return std::shared_ptr<const ViewOf<M>>(held, &held->view);
+  }
 
   std::string apply(const Context& context, std::string_view command) override {
-    return applyTo(*state_, context, command);
+    hasCommands_ = true;
+    std::string reply = applyTo(*state_, context, command);
+    if (viewOfNew_) check_->checkViewOfNew(viewOfNew_);
+    return reply;
   }
   void save(SnapshotSink& sink) const override {
     sink.version = version;
-    saveTo(sink, state());
-  }
-  void dropState() override {
-    state_.reset();  // first, so that two large states never need memory together
-    state_.reset(new M(make_()));
+    check_->save(sink, hasAnythingToSave(), saveOf(*state_));
   }
   bool load(SnapshotSource& source) override {
-    dropState();
+    viewOfNew_ = nullptr;
+    // Two objects may not share one store.
+    if (!KeepsState<M> || state_.use_count() == 1) {
+      state_.reset();  // first, so that two large states never need memory together
+      state_.reset(new M(make_()));
+    }
     version = source.version;
-    return loadMeasured(source, *state_,
-                        [this](std::uint64_t size) { return distanceOfSave(*this, size); });
+    hasCommands_ = false;
+    const auto run = [this](SnapshotSource& from) { return loadFrom(from, *state_); };
+    return check_->load(source, run, saveOf(*state_));
+  }
+  void tryLoad(std::string_view saved) const override {
+    const std::unique_ptr<M> second(new M(make_()));
+    const auto run = [&](SnapshotSource& from) { return loadFrom(from, *second); };
+    check_->tryLoad(saved, version, run, saveOf(*second), saveOf(*state_),
+                    [&] { return digestOf(*second) == digest(); });
   }
   Frozen freeze() override {
     if constexpr (Freezes<M>) {
-      struct View {
-        std::shared_ptr<M> owner;  // the state may point into it
-        decltype(std::declval<M&>().freeze()) state;
-      };
-      const std::shared_ptr<View> frozen(new View{state_, state_->freeze()});
-      return [frozen, inForce = version](SnapshotSink& sink) {
+      // The view goes first, since hasViews() counts the owners of the check.
+      const auto held = std::pair(check_, view());
+      return [held, hasData = hasAnythingToSave(), inForce = version](SnapshotSink& sink) {
         sink.version = inForce;
-        saveTo(sink, frozen->state);
+        held.first->save(sink, hasData, saveOf(*held.second));
       };
     } else {
       return nullptr;
@@ -132,32 +134,38 @@ class MachineOf final : public Machine {
     return {};
   }
   void commit([[maybe_unused]] const Mark& mark) override {
-    if constexpr (KeepsState<M>) {
-      static_assert(std::is_void_v<decltype(state_->commit(mark))>,
-                    "commit() returns void, and reports a failure by an exception");
-      state_->commit(mark);
-    }
+    if constexpr (KeepsState<M>) state_->commit(mark);
   }
-  bool syncs() const override { return Syncs<M>; }
   void sync([[maybe_unused]] const Mark& mark) override {
-    if constexpr (Syncs<M>) state_->sync(mark);
+    if constexpr (KeepsState<M>) state_->sync(mark);
   }
-  std::optional<bool> hasData() const override {
-    if constexpr (TellsOfData<M>) return static_cast<bool>(state_->hasData());
-    return std::nullopt;
+  bool hasData() const override {
+    if constexpr (KeepsState<M>) return state_->hasData();
+    return false;
   }
-  bool hasViews() const override { return state_.use_count() > 1; }
-  std::vector<std::string> nearMisses() const override { return nearMissesIn<M>(); }
-  bool readsInNoexcept() const override {
-    return requires(M& state, SnapshotSource& source) {
-      { state.load(source) } noexcept;
-    };
-  }
+  bool hasViews() const override { return check_.use_count() > 1; }
+  bool comparesSaves() const override { return check_->comparesSaves(); }
+  std::optional<std::uint64_t> hashOfNew() const override { return check_->hashOfNew(); }
+  void useFlags(const std::shared_ptr<SaveFlags>& flags) override { check_->flags = flags; }
 
  private:
+  static SaveCheck::Save saveOf(const auto& state) {
+    return [&state](SnapshotSink& sink) { saveTo(sink, state); };
+  }
+  SaveCheck::Class traits() const {
+    SaveCheck::Class traits{.keepsState = KeepsState<M>};
+    if constexpr (SaysIfSavesVary<M>) traits.savesVary = state_->savesVary;
+    if constexpr (SaysIfMayStayEmpty<M>) traits.mayStayEmpty = state_->mayStayEmpty;
+    return traits;
+  }
+  bool hasAnythingToSave() const { return KeepsState<M> ? hasData() : hasCommands_; }
+
   std::function<M()> make_;
   std::shared_ptr<M> state_;
   MachineVersion knownVersion_;
+  const std::shared_ptr<SaveCheck> check_ = std::make_shared<SaveCheck>(traits(), saveOf(*state_));
+  SaveCheck::Save viewOfNew_ = {};
+  bool hasCommands_ = false;  // since the object was made or loaded
 };
 
 }  // namespace raft::machine

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <utility>
 
+#include "machine/state_machine.h"
 #include "raft/types.h"
 
 namespace raft {
@@ -35,40 +35,32 @@ concept TakesMarkToCommit = requires(T& state, Mark mark) { state.commit({mark})
 template <class T>
 concept TakesMarkToSync = requires(T& state, Mark mark) { state.sync({mark}); } &&
                           !requires(T& state) { state.sync({NoMark()}); };
-template <class T>
-using StoredMarkOf = decltype(std::declval<T&>().storedMark());
 
 }  // namespace machine
 
-// A StateMachine that persists its own state. Startup replays only the entries after its mark, so
-// each command takes effect exactly once. It has these two members:
+// A StateMachine that persists its own state, in its store. Startup replays only the entries after
+// its mark, so each command takes effect exactly once. It has all of these members:
 //
 // - `void commit(const Mark&)` atomically stores the mark and all changes since the last call. It
-//   need not fsync: a crash may revert the store to any earlier commit. It follows each batch of
-//   entries and each load(), so reads, digest(), save() and freeze() never see an open transaction.
+//   follows each batch of entries and each load(), so reads, digest(), save() and freeze() never
+//   see an open transaction. A crash may revert the store to any commit since the last sync(). But
+//   an unsynced commit must never damage the last synced one.
+// - `void sync(const Mark&)` makes the last commit, which has that mark, survive a power cut. The
+//   member then compacts its log without copying the store. Commands and reads wait meanwhile.
 // - `Mark storedMark() const` returns the last committed mark, or Mark() for a new store.
+// - `bool hasData() const` says whether the store has any data besides its mark.
 //
-// Destroying the object must discard uncommitted changes. load() replaces the whole store,
-// atomically or within the next commit. Every function must throw on an I/O error.
+// Destroying the object must discard uncommitted changes. `load(SnapshotSource&)` replaces the
+// whole store, atomically or within the next commit. While the program holds a Replica::view(), it
+// runs on the present object, and must leave that view intact. Every function must throw on an I/O
+// error.
 template <class T>
-concept KeepsState =
-    std::same_as<machine::StoredMarkOf<T>, Mark> ||
-    (std::convertible_to<machine::StoredMarkOf<T>, Mark> && machine::TakesMarkToCommit<T>);
-
-// A class that keeps its state may have `void sync(const Mark&)`. It makes the last commit, which
-// has that mark, survive a power cut. The member then compacts its log without copying the store.
-// Commands and reads wait meanwhile. It must throw on failure, which stops the member.
-template <class T>
-concept Syncs = KeepsState<T> && machine::TakesMarkToSync<T> && requires(T& state, Mark mark) {
-  { state.sync(mark) } -> std::same_as<void>;
-};
-// A class that keeps its state may have `bool hasData() const`, which says whether a store without
-// a mark has data. The data of an initial member in Options::cluster becomes the cluster's first
-// state. Any other new member refuses to start with data. If the class has no sync(), that member
-// starts, but stops if the cluster began with other data.
-template <class T>
-concept TellsOfData = KeepsState<T> && requires(T& state) {
-  { state.hasData() } -> std::convertible_to<bool>;
-};
+concept KeepsState = machine::TakesMarkToCommit<T> && machine::TakesMarkToSync<T> &&
+                     machine::LoadsFromSource<T> && requires(T& state, const Mark& mark) {
+                       { state.commit(mark) } -> std::same_as<void>;
+                       { state.sync(mark) } -> std::same_as<void>;
+                       { state.storedMark() } -> machine::Is<Mark>;
+                       { state.hasData() } -> machine::Is<bool>;
+                     };
 
 }  // namespace raft

@@ -1,12 +1,13 @@
 // A snapshot is: the length of the header (4 bytes, the lowest first), the header, and then the
 // bytes of the user's machine. The header is the State, and then the version unless that is 1. If
-// there are standbys, they follow the version.
+// there are standbys or clients, the standbys follow the version, and then any clients.
 //
 // A bare header is four zero bytes, the length and the header. The machine's own store has the
 // rest.
 #include "machine/replicated.h"
 
 #include <algorithm>
+#include <ranges>
 #include <stdexcept>
 #include <utility>
 
@@ -32,6 +33,8 @@ bool hasValidId(const MemberRecord& member) { return ServerSet::canHold(member.i
   const std::string what = std::string("The state machine's ") + function + "() has thrown" + place;
   try {
     throw;
+  } catch (const BrokenContract&) {
+    throw;
   } catch (const std::exception& exception) {
     throw MachineException(what + ": " + exception.what(), entry);
   } catch (...) {
@@ -44,6 +47,16 @@ decltype(auto) callNamed(const char* function, const auto& call) {
     return call();
   } catch (...) {
     rethrowFrom(function);
+  }
+}
+
+template <class Exception>
+std::string textOf(const std::function<void()>& work) {
+  try {
+    work();
+    return {};
+  } catch (const Exception& exception) {
+    return std::string(exception.what()) + ".";
   }
 }
 
@@ -63,18 +76,9 @@ std::string quote(std::string_view command) {
   return out + (command.size() > maxQuotedBytes ? "\"..." : "\"");
 }
 
-std::string failureOf(const std::function<void()>& work) {
-  try {
-    work();
-    return {};
-  } catch (const MachineException& exception) {
-    return std::string(exception.what()) + ".";
-  }
-}
-
-void saveAlone(const Machine& machine, SnapshotSink& sink) {
-  callNamed("save", [&] { machine.save(sink); });
-}
+std::string failureOf(const std::function<void()>& work) { return textOf<MachineException>(work); }
+std::string breachOf(const std::function<void()>& work) { return textOf<BrokenContract>(work); }
+std::string stubOf(const std::function<void()>& work) { return textOf<MayBeStub>(work); }
 
 std::optional<std::uint64_t> payloadKindOf(std::string_view stamped) {
   const std::optional<StampedPayload> stamp = wire::valueOf<StampedPayload>(stamped);
@@ -104,6 +108,8 @@ ReplicatedState::Applied ReplicatedState::apply(Index index, std::string_view st
       if (!acceptIfNext(kind)) return {};
       if (index > skipped_) applyCommands(index, stamp->seed, kind, replies);
       return {Effect::Commands, {kind.origin, kind.incarnation, kind.sequence}};
+    } else if constexpr (std::same_as<Kind, ClientBatch>) {
+      return applyOnce(index, stamp->seed, kind, replies);
     } else if constexpr (std::same_as<Kind, CompareDigests>) {
       return {Effect::Compare};
     } else if constexpr (std::same_as<Kind, RaiseVersion>) {
@@ -122,15 +128,36 @@ void ReplicatedState::applyCommands(Index index, std::uint64_t seed, const Comma
                                     std::vector<std::string>& replies) {
   replies.clear();
   Random seeds{.seed = seed};
-  for (const std::string_view command : batch.commands) {
-    try {
-      replies.push_back(machine_->apply({index, time(), seeds.next(), version()}, command));
-    } catch (...) {
-      rethrowFrom(
-          "apply",
-          " at entry " + std::to_string(index.value) + ", for the command " + quote(command),
-          index);
-    }
+  for (const std::string_view command : batch.commands)
+    replies.push_back(applyCommand({index, time(), seeds.next(), version()}, command));
+}
+
+ReplicatedState::Applied ReplicatedState::applyOnce(Index index, std::uint64_t seed,
+                                                    const ClientBatch& requests,
+                                                    std::vector<std::string>& replies) {
+  using enum ClientTable::Verdict;
+  const CommandBatch& batch = requests.batch;
+  if (requests.ids.size() != batch.commands.size() || !acceptIfNext(batch)) return {};
+  Applied applied{Effect::Commands, {batch.origin, batch.incarnation, batch.sequence}};
+  replies.clear();
+  Random seeds{.seed = seed};
+  for (const auto& [id, command] : std::views::zip(requests.ids, batch.commands)) {
+    const auto verdict = applied.verdicts.emplace_back(clients_.admit(id, command, state_.time));
+    std::string& reply = replies.emplace_back();
+    if (verdict == Repeated) reply = clients_.replyOf(id.client).value_or("");
+    if (verdict != New || index <= skipped_) continue;
+    reply = applyCommand({index, time(), seeds.next(), version()}, command);
+    clients_.setReply(id.client, reply);
+  }
+  return applied;
+}
+
+std::string ReplicatedState::applyCommand(const Context& context, std::string_view command) {
+  try {
+    return machine_->apply(context, command);
+  } catch (...) {
+    const std::string place = " at entry " + std::to_string(context.index.value);
+    rethrowFrom("apply", place + ", for the command " + quote(command), context.index);
   }
 }
 
@@ -149,6 +176,7 @@ ReplicatedState::Applied ReplicatedState::raise(const RaiseVersion& raise) {
 ReplicatedState::Applied ReplicatedState::setTime(Index index, const SetTime& set) {
   if (set.time < state_.time) {
     const Duration before = time();
+    clients_.setTimeBack(state_.time - set.time);
     state_.time = set.time;
     if (index > skipped_) callNamed("onTimeSet", [&] { machine_->onTimeSet(before, time()); });
   }
@@ -236,11 +264,6 @@ void ReplicatedState::change(const FinishRemoval& removal) {
   standbys_.erase(removal.id);
 }
 
-// Each command leaves a session, which ends only when its member's id is used again.
-bool ReplicatedState::isUntouched() const {
-  return hasBegunAsNew && state_.sessions.empty() && state_.members.size() < ServerSet::maxServers;
-}
-
 void ReplicatedState::keepOnly(const MemberRecord& member) {
   state_.members = {member};
   standbys_ = {};
@@ -250,8 +273,10 @@ void ReplicatedState::keepOnly(const MemberRecord& member) {
 
 std::string ReplicatedState::header() const {
   std::string state = wire::bytesOf(state_);
-  if (version() != MachineVersion{1} || !standbys_.empty()) state += wire::bytesOf(version());
-  if (!standbys_.empty()) state += wire::bytesOf(standbys_);
+  const bool hasStandbys = !standbys_.empty() || !clients_.empty();
+  if (version() != MachineVersion{1} || hasStandbys) state += wire::bytesOf(version());
+  if (hasStandbys) state += wire::bytesOf(standbys_);
+  if (!clients_.empty()) clients_.save(state);
   std::string out;
   appendLittleEndian<lengthBytes>(out, state.size());
   return out + state;
@@ -259,7 +284,7 @@ std::string ReplicatedState::header() const {
 
 void ReplicatedState::save(SnapshotSink& sink) const {
   sink.write(header());
-  saveAlone(*machine_, sink);
+  callNamed("save", [&] { machine_->save(sink); });
 }
 
 Machine::Frozen ReplicatedState::freeze() {
@@ -273,6 +298,10 @@ Machine::Frozen ReplicatedState::freeze() {
 
 Mark ReplicatedState::storedMark() const {
   return callNamed("storedMark", [&] { return machine_->storedMark(); });
+}
+
+bool ReplicatedState::hasData() const {
+  return callNamed("hasData", [&] { return machine_->hasData(); });
 }
 
 void ReplicatedState::commit(const Mark& mark) {
@@ -293,8 +322,12 @@ bool ReplicatedState::beginsBareHeader(std::string_view bytes) {
 
 bool ReplicatedState::load(SnapshotSource& source) {
   if (!loadHeader(source) || hasReadBareHeader) return false;
-  if (source.left() != 0) mayBeStub = false;
   return callNamed("load", [&] { return machine_->load(source); });
+}
+
+void ReplicatedState::tryLoad(std::string_view saved) const {
+  const std::string_view own = saved.substr(lengthBytes + loadLittleEndian<lengthBytes>(saved));
+  callNamed("load", [&] { machine_->tryLoad(own); });
 }
 
 bool ReplicatedState::loadHeader(SnapshotSource& source) {
@@ -313,6 +346,7 @@ bool ReplicatedState::loadHeader(SnapshotSource& source) {
   if (source.version > machine_->knownVersion()) return false;
   ServerSet standbys;
   if (!reader.rest.empty()) reader.take(standbys);
+  reader.rest.empty() ? clients_.clear() : clients_.load(reader);
   if (reader.problem != nullptr || !reader.rest.empty()) return false;
   if (!std::ranges::all_of(state.members, hasValidId)) return false;
   state_ = std::move(state);

@@ -1,13 +1,15 @@
-// All replicated state of a cluster: the user's machine, the sessions, the time and the members.
+// All replicated state of a cluster: the user's machine, the sessions, the clients, the time and
+// the members.
 #pragma once
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "machine/client_table.h"
 #include "machine/entry.h"
 #include "machine/machine.h"
 #include "raft/one_of.h"
@@ -28,19 +30,11 @@ bool holds(std::string_view stamped) {
   return payloadKindOf(stamped) == placeOf<Kind, Payload>;
 }
 
-// The exception's text is a sentence that names the machine's function, and the entry and the
-// command if any.
-struct MachineException : std::runtime_error {
-  explicit MachineException(const std::string& sentence, Index at = 0)
-      : std::runtime_error(sentence), entry(at) {}
-
-  Index entry;  // whose command has thrown, or 0
-};
-
 // Runs `work`. Returns the text of its MachineException, or an empty one.
 std::string failureOf(const std::function<void()>& work);
-// Saves without a header. An exception becomes a MachineException.
-void saveAlone(const Machine& machine, SnapshotSink& sink);
+// The same for a BrokenContract, and for a MayBeStub. Any other exception passes.
+std::string breachOf(const std::function<void()>& work);
+std::string stubOf(const std::function<void()>& work);
 
 // The state depends on the entries alone, and any bytes are a safe entry. An exception from the
 // machine becomes a MachineException.
@@ -66,7 +60,8 @@ class ReplicatedState {
     BatchId batch = {};  // set for Commands
     // With Unreadable: the version to which the entry raises, or 0 for an entry of an unknown kind.
     MachineVersion needs = 0;
-    std::uint64_t requestId = 0;  // set for TimeSet
+    std::uint64_t requestId = 0;                      // set for TimeSet
+    std::vector<ClientTable::Verdict> verdicts = {};  // for a ClientBatch, one for each command
   };
 
   explicit ReplicatedState(Machine& machine) : machine_(&machine) {}
@@ -78,22 +73,15 @@ class ReplicatedState {
   void keepOnly(const MemberRecord& member);
 
   void save(SnapshotSink& sink) const;
-  // These have the contracts of Machine::freeze() and Machine::load(). If load() refuses a snapshot
+  // These have the contracts of those of a Machine. If load() refuses a snapshot
   // for its version, version() is that version.
   Machine::Frozen freeze();
   bool load(SnapshotSource& source);
-  void resetMachine() { machine_->dropState(); }
-  // Whether the machine's load() may have failed all the same. No snapshot may follow then.
-  bool isDoubtful = false;
-  // Whether no snapshot has shown yet that the machine's save() can give bytes.
-  bool mayBeStub = true;
-  // Whether the cluster is known to have begun with a new object, and not with recovered data.
-  bool hasBegunAsNew = false;
-  // Whether the machine is known to have had no command since.
-  bool isUntouched() const;
+  void tryLoad(std::string_view saved) const;
 
   // For a machine that keepsState().
   Mark storedMark() const;
+  bool hasData() const;
   void commit(const Mark& mark);
   // The machine has the entries up to this one, so apply() does not give them to it.
   void skipUpTo(Index index) { skipped_ = index; }
@@ -111,6 +99,8 @@ class ReplicatedState {
   const std::vector<MemberRecord>& members() const { return state_.members; }
   // Those of the members that are standbys, and not removed.
   const ServerSet& standbys() const { return standbys_; }
+  const ClientTable& clients() const { return clients_; }
+  void restoreReply(ClientTable::Row row) { clients_.restoreReply(std::move(row)); }
   BatchId lastBatchOf(ServerId origin) const;
   Duration time() const { return Duration(static_cast<Duration::rep>(state_.time)); }
   MachineVersion version() const { return machine_->version; }
@@ -127,6 +117,9 @@ class ReplicatedState {
 
   void applyCommands(Index index, std::uint64_t seed, const CommandBatch& batch,
                      std::vector<std::string>& replies);
+  Applied applyOnce(Index index, std::uint64_t seed, const ClientBatch& requests,
+                    std::vector<std::string>& replies);
+  std::string applyCommand(const Context& context, std::string_view command);
   Applied raise(const RaiseVersion& raise);
   Applied setTime(Index index, const SetTime& set);
   bool acceptIfNext(const CommandBatch& batch);
@@ -143,6 +136,7 @@ class ReplicatedState {
   Machine* machine_;
   State state_ = {};
   ServerSet standbys_ = {};
+  ClientTable clients_ = {};
   Index skipped_ = 0;
 };
 

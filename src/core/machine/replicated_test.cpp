@@ -1,8 +1,6 @@
 // Sessions, time and members, as entries change them.
 #include "machine/replicated.h"
 
-#include <expected>
-
 #include <gmock/gmock.h>
 
 #include "raft/wire.h"
@@ -87,6 +85,7 @@ TEST(ReplicatedState, NumbersGoRoundAndTheLastMemberStays) {
 // Each command with its version. Its snapshot names the version, too.
 struct Versioned {
   static constexpr std::uint32_t machineVersion = 2;
+  static constexpr bool savesVary = true;
   std::string text;
   std::string apply(const Context& context, std::string_view command) {
     return text += std::string(command) + std::to_string(context.version.value);
@@ -145,70 +144,6 @@ TEST(ReplicatedState, AnExceptionNamesItsFunctionEntryAndCommand) {
       testing::ThrowsMessage<std::runtime_error>(testing::HasSubstr("save() has thrown: no")));
 }
 
-template <class T>
-struct Returning {
-  T result;
-  std::string apply(std::string_view) { return {}; }
-  std::string save() const { return {}; }
-  T load(std::string_view&) { return result; }
-  std::uint64_t digest() { return 7; }
-};
-
-template <class T>
-bool loadsWith(T result) {
-  Stream stream;
-  return MachineOf<Returning<T>>([&] { return Returning<T>{result}; }).load(stream);
-}
-
-TEST(MachineOf, EachFormOfARefusedLoadIsAFailure) {
-  EXPECT_TRUE(loadsWith(true) && loadsWith(0) && loadsWith(std::uint16_t{40'000}));
-  EXPECT_TRUE(loadsWith(std::errc()) && loadsWith(std::error_code()));
-  EXPECT_TRUE(loadsWith(std::expected<void, int>()));
-  EXPECT_FALSE(loadsWith(false) || loadsWith(-1) || loadsWith(std::string::npos));
-  EXPECT_FALSE(loadsWith(std::errc::bad_message) ||
-               loadsWith(std::make_error_code(std::errc::io_error)));
-  EXPECT_FALSE(loadsWith(std::expected<void, int>(std::unexpect, 1)));
-}
-
-template <class T>
-bool isAmbiguous(T result, std::size_t size = 13) {
-  Stream stream;
-  stream.bytes.resize(size);
-  EXPECT_TRUE(MachineOf<Returning<T>>([&] { return Returning<T>{result}; }).load(stream));
-  return stream.isAmbiguous;
-}
-
-TEST(MachineOf, AStatusIsReadAndAnyOtherResultIsVerified) {
-  struct WithField {
-    bool ok;
-  };
-  struct WithFunction {
-    bool ok() const { return code == 0; }
-    int code;
-  };
-  enum class Code : std::uint8_t { Some };
-  EXPECT_FALSE(isAmbiguous(WithField{true}) || isAmbiguous(WithFunction{0}));
-  EXPECT_FALSE(loadsWith(WithField{false}) || loadsWith(WithFunction{1}));
-  EXPECT_FALSE(loadsWith(std::expected<int, int>(std::unexpect, 1)));
-  EXPECT_TRUE(isAmbiguous(std::string_view()) && isAmbiguous(Code::Some) && isAmbiguous("text"));
-  EXPECT_TRUE(isAmbiguous(Diary()) && isAmbiguous(std::expected<Diary, int>()));
-}
-
-TEST(MachineOf, AByteCountIsASuccessOnlyIfSomethingWasLoaded) {
-  struct Counting {
-    std::string text;
-    std::string apply(std::string_view) { return {}; }
-    std::string save() const { return text + "stamp"; }
-    std::size_t load(std::string_view bytes) { return text.assign(bytes).size(); }
-  };
-  Stream stream;
-  stream.bytes.resize(300);
-  EXPECT_TRUE(MachineOf<Counting>().load(stream));
-  EXPECT_FALSE(stream.isAmbiguous);
-  EXPECT_TRUE(isAmbiguous(std::size_t{300}, 300) && isAmbiguous(300, 300));
-  EXPECT_TRUE(isAmbiguous(std::size_t{12}) && isAmbiguous(13));
-}
-
 TEST(MachineOf, LoadGetsNothingAfterAFailedRead) {
   struct Broken final : SnapshotSource {
     std::string_view read(std::uint64_t) override { return "half"; }
@@ -220,7 +155,10 @@ TEST(MachineOf, LoadGetsNothingAfterAFailedRead) {
 }
 
 TEST(MachineOf, ADigestThatIsNotConstCounts) {
-  EXPECT_EQ(MachineOf<Returning<bool>>().digest(), 7U);
+  struct Caching : Diary {
+    std::uint64_t digest() { return 7; }
+  };
+  EXPECT_EQ(MachineOf<Caching>().digest(), 7U);
 }
 
 }  // namespace

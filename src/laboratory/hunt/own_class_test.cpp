@@ -155,7 +155,7 @@ TEST(OwnClass, IsNotBlamedForAnExceptionOfTheRules) {
 
 TEST(OwnClass, ThatRefusesItsSnapshotIsAFinding) {
   struct Refusing : Sum {
-    int load(std::string_view /*bytes*/) { return -1; }
+    bool load(std::string_view /*bytes*/) { return false; }
   };
   EXPECT_THAT(replayedIn(Refusing()),
               ContainsRegex(R"(^SnapshotsLoad: on ., at entry [0-9]+, load\(\) refuses)"));

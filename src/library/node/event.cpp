@@ -40,9 +40,6 @@ constexpr auto labels = std::to_array<Label>({
     {"alarmRaised", "alarm"},
     {"alarmCleared", "alarm"},
     {"memberReplaced", "membership"},
-    {"functionIgnored", "start"},
-    {"storeCopied", "start"},
-    {"storeNotCopied", "start"},
     {"priorityTransfer", "election"},
 });
 static_assert(labels.size() == std::variant_size_v<Event>);
@@ -70,7 +67,6 @@ constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::Duplicate, "duplicateMember", "No copy of a running member connects now."},
     {Error::Code::Stale, "staleMember", "No member is known to have a stale data directory now."},
     {Error::Code::FilesLost, "filesLost", "The data directory has all its files again."},
-    {Error::Code::StateNotFresh, "stateNotFresh", "The state machine begins with a fresh state."},
     {Error::Code::MixedHistories, "mixedHistories", "No undone membership change is known now."},
     {Error::Code::DiskSlow, "diskSlow", "This member's disk is not known to be slow now."},
     {Error::Code::FetchFails, "fetchFails", "This member no longer waits for a snapshot."},
@@ -155,11 +151,12 @@ std::string say(const StateDiverged& it) {
                   it.verdict == OthersWrong ? others : "this member",
                   it.isOfReplies ? " differ from those of " : " differs from that of ",
                   it.verdict == NoMajority ? others : "a majority", it.index);
-  if (it.isOfReplies || it.verdict == NoMajority) {
+  if (it.verdict == NoMajority) {
     return std::format(
-        "{}{} member is stopped for that. The state machine must depend on its commands alone, and "
-        "be the same on all members.",
-        difference, it.verdict == NoMajority ? "No majority agrees, so no" : "No");
+        "{}No majority agrees, so once all voters have answered, none serves clients. The state "
+        "machine must depend on its commands alone, and be the same on all members. Back up the "
+        "member that you trust, and replace the others ({}, \"Replace a member\").",
+        difference, it.manual);
   }
   return std::format(
       "{}Such a member serves no client, and steps down. Check that it runs the right program. "
@@ -185,28 +182,9 @@ std::string say(const MemberReplaced& it) {
       "emptied that, check its path and its volume before you restart another member.",
       it.member, it.former, it.address);
 }
-std::string say(const StoreCopied& it) {
-  return std::format(
-      "{} is a backup of what the state machine's store had before this member used it. If the "
-      "cluster lacks that data, restore() it into a new directory and store. Otherwise delete the "
-      "file.",
-      it.path);
-}
 std::string say(const PriorityTransfer& it) {
   return std::format("This member hands the lead to member {}, whose priority of {} is higher.",
                      it.to, it.priority);
-}
-std::string say(const StoreNotCopied& it) {
-  return std::format(
-      "The state machine's store may be overwritten, and no copy can be kept. {} Give the class "
-      "hasData(), so that a store with data of its own is safe.",
-      it.cause);
-}
-std::string say(const FunctionIgnored& it) {
-  return std::format(
-      "The state machine has no public `{}`, but something similar, which the runtime does not "
-      "call. If it should, declare it that way.",
-      it.expected);
 }
 std::string say(const AlarmRaised& it) { return it.cause; }
 std::string say(const AlarmCleared& it) { return std::string(labelOf(it.code).allClear); }

@@ -115,7 +115,7 @@ struct AcceptFailed {
 struct StateDiverged {
   // Which side is wrong.
   enum class Verdict : std::uint8_t {
-    NoMajority,   // no majority of the voters agrees, so all keep serving
+    NoMajority,   // no majority agrees; once all voters have answered, all refuse clients
     OthersWrong,  // `members` differ from a majority
     SelfWrong,    // this member differs from a majority; `members` are the other voters
   };
@@ -123,7 +123,7 @@ struct StateDiverged {
   Index index = 0;                        // the entry after which the digests were compared
   ServerSet members = {};                 // the other members that differ
   Verdict verdict = Verdict::NoMajority;  // which side is wrong
-  bool isOfReplies = false;               // the class has no digest(), so all members keep serving
+  bool isOfReplies = false;               // the class has no digest(), so replies were compared
   std::string manual = {};                // the page that the message cites
 };
 // A divergence has ended: no connected member differs from this one.
@@ -156,25 +156,6 @@ struct MemberReplaced {
   std::string address = {};  // the address of both
 };
 
-// The state machine has the name of an optional function with another signature, or commit()
-// without storedMark(), so the runtime does not call it. A private function is reported too, unless
-// the class is `final`. If it should be called, declare it public, as in `expected`.
-struct FunctionIgnored {
-  std::string expected = {};  // the declaration that the runtime accepts
-};
-// The data directory has a backup of data that the state machine's store held before this member
-// used it. Each start reports it. If the cluster lacks that data, restore the file into a new
-// directory and store. Otherwise delete it.
-struct StoreCopied {
-  std::string path = {};  // the backup file
-};
-
-// The member uses, and may overwrite, a store of which it could keep no backup. Its class has no
-// hasData(), so the member cannot tell whether the store is empty. Add that function.
-struct StoreNotCopied {
-  std::string cause = {};  // why the copy has failed
-};
-
 // This member leads, and hands over to a voter with a higher priority. If that happens often, look
 // for the cause that ends that voter's leadership.
 struct PriorityTransfer {
@@ -191,8 +172,7 @@ using Event = std::variant<
     event::DiskFailed, event::LogWritableAgain, event::ConnectionLost, event::ConnectionRestored,
     event::DialFailed, event::StrangerDisconnected, event::PeerRefused, event::AcceptFailed,
     event::StateDiverged, event::StatesAgree, event::VersionRaised, event::TimeSet,
-    event::AlarmRaised, event::AlarmCleared, event::MemberReplaced, event::FunctionIgnored,
-    event::StoreCopied, event::StoreNotCopied, event::PriorityTransfer>;
+    event::AlarmRaised, event::AlarmCleared, event::MemberReplaced, event::PriorityTransfer>;
 
 // The event in English, as Options::log gets it.
 std::string sentenceOf(const Event& event);

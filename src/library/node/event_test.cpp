@@ -12,10 +12,6 @@ TEST(Events, HaveANameAKindAndASentence) {
   EXPECT_EQ(nameOf(failed), "acceptFailed");
   EXPECT_EQ(kindOf(failed), "connection");
   EXPECT_THAT(sentenceOf(failed), testing::HasSubstr("connections: Too many open files."));
-  const Event ignored = event::FunctionIgnored{"View freeze()"};
-  EXPECT_EQ(nameOf(ignored), "functionIgnored");
-  EXPECT_EQ(kindOf(ignored), "start");
-  EXPECT_THAT(sentenceOf(ignored), testing::HasSubstr("has no public `View freeze()`"));
 }
 
 TEST(Events, GiveEachAlarmANameOfItsOwn) {

@@ -65,6 +65,8 @@ class Host {
   virtual void flush() {}
   // Whether bytes for that connection still wait in this process.
   virtual bool hasUnsent(LinkId) { return false; }
+  // That connection should keep as many bytes in flight as the system allows.
+  virtual void widen(LinkId) {}
 
   // Whether new members must prove a password. It may change at any time.
   virtual bool hasPassword() const { return false; }

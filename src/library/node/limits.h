@@ -24,7 +24,7 @@ constexpr std::uint64_t maxSnapshotRequests = 1000;
 constexpr std::uint64_t maxTimeRequests = 1000;
 // A larger command is a batch of its own.
 constexpr std::uint64_t maxBatchBytes = std::uint64_t{256} << 10;
-constexpr std::uint64_t maxPayloadBytes = maxCommandBytes + 1024;  // a batch with its header
+constexpr std::uint64_t maxPayloadBytes = maxCommandBytes + 1024;  // a batch with its header and ID
 // Batches that a member has sent to the leader, and has not applied yet.
 constexpr std::uint64_t maxForwardedBytesInFlight = std::uint64_t{8} << 20;
 
@@ -32,9 +32,11 @@ constexpr std::uint64_t maxForwardedBytesInFlight = std::uint64_t{8} << 20;
 constexpr std::uint32_t maxAppendsInFlight = 256;
 constexpr std::uint64_t maxAppendBytesInFlight = std::uint64_t{8} << 20;
 constexpr std::uint64_t maxAppendBytes = std::uint64_t{1} << 20;  // or one larger entry
-constexpr std::uint64_t maxBlocksInFlight = 16;                   // per snapshot transfer
+// A snapshot transfer begins with few blocks in flight, and asks for more as they arrive quickly.
+constexpr std::uint64_t minBlocksInFlight = 16;
+constexpr std::uint64_t maxBlocksInFlight = 192;
 // For all followers together. A follower whose request is dropped asks again.
-constexpr std::uint64_t maxPendingBlockReads = 256;
+constexpr std::uint64_t maxPendingBlockReads = 1024;
 constexpr std::uint64_t maxFetchInterruptions = 3;  // this many raise an alarm
 constexpr std::uint64_t maxFetchDoublings = 3;  // each interruption doubles the wait for a block
 constexpr std::size_t maxIpsPerMember = 4;      // a stale name may lead to an earlier one
@@ -60,6 +62,10 @@ constexpr std::uint64_t applyQueueDivisor = 4;  // this part of the latter is re
 constexpr std::uint64_t manyEntries = std::uint64_t{1} << 18;
 // A snapshot is due when the log is as large as the last one, and at the earliest at this part.
 constexpr std::uint64_t earlySnapshotDivisor = 4;
+// A second object loads a snapshot of up to this size, before that replaces the log. Commands wait.
+constexpr std::uint64_t maxTriedBytes = std::uint64_t{16} << 20;
+// A member stops after so many saves that show no state, while its log doubles.
+constexpr std::uint64_t maxStubSuspicions = 16;
 
 // Slow disks and links. They lengthen the election timeout up to this.
 constexpr Duration maxAdaptedTimeout = std::chrono::seconds(10);

@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "machine/machine.h"
+#include "machine/request_id.h"
 #include "node/host.h"
 #include "node/result.h"
 #include "node/settings.h"
@@ -44,6 +45,9 @@ class Node {
   // Replicates the command, applies it at most once, and returns its reply. The commands of one
   // member are applied in the order of these calls.
   virtual void propose(std::string command, Time deadline, Callback<std::string> done) = 0;
+  // The same, but the command is applied once for all calls with that ID, at any members.
+  virtual void proposeOnce(RequestId id, std::string command, Time deadline,
+                           Callback<std::string> done) = 0;
   // A linearizable read. While `done` runs with a success, the machine reflects every command that
   // completed at any member before this call.
   virtual void read(Time deadline, Callback<> done) = 0;

@@ -5,14 +5,6 @@
 #include <string>
 #include <utility>
 
-// Define RAFTLAB_WARN_UNUSED_RESULT for a whole program, and the compiler warns where it ignores a
-// Result. That is not the default, since a new warning would stop a build with -Werror.
-#ifdef RAFTLAB_WARN_UNUSED_RESULT
-#define RAFTLAB_NODISCARD [[nodiscard]]
-#else
-#define RAFTLAB_NODISCARD
-#endif
-
 namespace raft {
 
 // Why a call failed. Branch on `kind` and `code`, and never on `message`.
@@ -35,12 +27,14 @@ struct Error {
     // The member knows no leader, or is not admitted yet. If that lasts, check that a majority of
     // the voters runs and is reachable.
     NoLeader,
-    // The member has too many pending calls or backups. Retry after some have finished.
+    // The member has too many pending calls or backups, or the cluster too many recent clients with
+    // a RequestId. Retry later.
     Overloaded,
     // The command exceeds node::maxCommandBytes, which is 16 MiB. Split it.
     TooLarge,
-    // The command was applied, but its reply is lost, because this member lagged and received a
-    // snapshot instead of the entry. Do not repeat the command; read the state.
+    // The command was applied, but its reply is lost: this member received a snapshot instead of
+    // the entry, or no longer has the reply for a retry. Read the state, and repeat only a command
+    // that has a RequestId.
     ReplyLost,
     // A membership change or leadership transfer has begun, and continues after the timeout. Repeat
     // the call to wait longer, or poll the status.
@@ -60,8 +54,9 @@ struct Error {
     // The member cannot write its log, so it acknowledges nothing. Free space or repair the disk;
     // the member keeps trying.
     CannotWrite,
-    // The states of members differ. A member that differs from a majority fails commands and reads.
-    // Fix the cause, such as a nondeterministic state machine, and replace that member.
+    // The states of members differ. A member that differs from a majority fails commands and reads,
+    // and without a majority all do. Fix the cause, such as a nondeterministic state machine, and
+    // replace that member.
     Diverged,
     // The member was removed from its cluster. To rejoin, start it with an empty data directory.
     Removed,
@@ -95,8 +90,8 @@ struct Error {
     // A file is corrupt or missing; the message says where. For a file of the data directory,
     // replace the member.
     Damaged,
-    // The state machine's load() rejected a snapshot or returned an ambiguous result, or loading
-    // would overwrite a store with other data. Check the program and the store.
+    // The state machine's load() rejected a snapshot, its save() and load() do not carry the state,
+    // or its store has other data. No command is lost: follow the message.
     SnapshotRefused,
     // A recovery or a restore of the data directory was interrupted. Run it again.
     Unfinished,
@@ -152,9 +147,9 @@ struct Error {
     // All members are empty, so the server now restores its backup. This code is internal to the
     // server, and needs no action.
     RestoreDue,
-    // Warning: a new state machine object has another state than at the first start, so commands
-    // may be applied twice. Implement storedMark() and commit() for state on disk. If the change is
-    // intended, delete the file that the message names, and restart.
+    // A new state machine object has another state than at the first start, so a start would apply
+    // commands twice. A class that keeps files needs a mark. If the change is intended, delete the
+    // file that the message names.
     StateNotFresh,
     // Alarm: members were restored from copies of different times, and disagree on membership
     // changes or commits. Restore the cluster from one data directory.
@@ -171,6 +166,12 @@ struct Error {
     // A local read found no state, because this member has not received its cluster's yet. Retry
     // later, or use read(), which waits for it.
     NoState,
+    // The client of the RequestId has used that number for another command, or a higher one since.
+    // This call had no effect. Give each command a higher number, and each concurrent caller its
+    // own client ID.
+    RequestIdUsed,
+    // raft::sqlite::Database has refused the SQL. The message has the reason.
+    BadSql,
   };
   Kind kind = Kind::NotDone;  // whether the call may have taken effect
   std::string message = {};   // the cause, for people; any release may reword it
@@ -182,7 +183,7 @@ struct Error {
 
 // A value or an Error. Write `if (result) use(*result); else show(result.error().message);`.
 template <class T = void>
-struct RAFTLAB_NODISCARD Result : std::expected<T, Error> {
+struct [[nodiscard]] Result : std::expected<T, Error> {
   using std::expected<T, Error>::expected;
 };
 

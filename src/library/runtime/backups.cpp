@@ -33,6 +33,8 @@ Frozen freezeOrCopy(machine::Machine& machine) {
   std::string copy;
   CallbackSink sink([&](std::string_view bytes) { copy += bytes; });
   machine.save(sink);
+  if (machine.comparesSaves() && !sink.isCorrupt && copy.size() <= node::maxTriedBytes)
+    machine.tryLoad(copy);
   return [copy = std::move(copy), isCorrupt = sink.isCorrupt](SnapshotSink& to) {
     to.write(copy);
     to.isCorrupt = isCorrupt;
@@ -170,7 +172,7 @@ void Backups::begin(machine::Machine& machine, std::uint64_t cluster, const std:
   try {
     job = std::make_shared<Job>(path, header, freezeOrCopy(machine), deadline, done);
   } catch (...) {
-    const std::string why = exceptionSentence("The state machine's freeze() or save()");
+    const std::string why = exceptionSentence("The state machine's freeze(), save() or load()");
     return done(noBackup(Error::Code::Exception, why));
   }
   if (const Result<> started = startWorker(); !started) return done(started);

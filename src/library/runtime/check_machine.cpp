@@ -7,7 +7,6 @@
 #include <cstdlib>
 #include <filesystem>
 #include <format>
-#include <iostream>
 #include <optional>
 #include <stdexcept>
 #include <thread>
@@ -135,7 +134,7 @@ class Subject {
     }
   }
   void sync() {
-    if (!machine_->syncs()) return;
+    if (!machine_->keepsState()) return;
     machine_->sync(markAt(committed_));
     synced_ = committed_;
   }
@@ -179,7 +178,7 @@ class Subject {
       return false;
     }
   }
-  std::optional<bool> hasDataWithoutMark() {
+  bool hasDataWithoutMark() {
     machine_->commit(Mark());
     machine_->sync(Mark());
     makeAnew();
@@ -217,17 +216,11 @@ class Trials {
   Trials(const MakeMachineIn& make, const NextCommand& next, std::uint64_t seed)
       : make_(make), next_(next), random_{seed} {}
 
-  void checkForm() {
-    Subject subject(make_);
-    for (const std::string& expected : subject.machine().nearMisses())
-      throw std::runtime_error(
-          "all other rules hold, but the runtime ignores something similar to `" + expected + "`");
-  }
   void checkNewStore() {
     Subject subject(make_);
     known_ = subject.machine().knownVersion();
     if (subject.machine().storedMark() != Mark()) throw std::runtime_error("it has a mark");
-    if (subject.machine().hasData() == true) throw std::runtime_error("hasData() is true");
+    if (subject.machine().hasData()) throw std::runtime_error("hasData() is true");
   }
   void record() {
     history_ = drawHistory(next_, {random_.next()}, known_);
@@ -267,7 +260,6 @@ class Trials {
       return marked == kept && target.continuesFrom(history_, kept);
     };
     for (const bool isHalfway : {false, true}) {
-      if (isHalfway && source.machine().readsInNoexcept()) continue;
       saved.breaksHalfway = isHalfway;
       if (leaves(false) || leaves(true)) continue;
       throw std::runtime_error(
@@ -278,20 +270,16 @@ class Trials {
   // Commands may delete all data again, and a class may look only in its constructor.
   void findData() {
     Subject subject(make_);
-    if (subject.machine().keepsState() && !subject.machine().hasData().has_value()) {
-      std::cerr << "raftlab: advice: give this class `bool hasData() const`. Without it, each new "
-                   "member copies its store, and may overwrite data that it cannot copy.\n";
-      return;
-    }
+    if (!subject.machine().keepsState()) return;
     const std::uint64_t emptyBytes = subject.save().left();
     bool hasGrown = false;
     while (subject.applied() < entries) {
       applyBatch(subject);
       subject.machine().commit(Mark());
-      if (subject.machine().hasData() != false) return;
+      if (subject.machine().hasData()) return;
       hasGrown |= subject.save().left() > emptyBytes;
     }
-    if (hasGrown && subject.hasDataWithoutMark() == false)
+    if (hasGrown && !subject.hasDataWithoutMark())
       throw std::runtime_error("it stays false while save() gives more bytes than at first");
   }
   void saveViews() {
@@ -305,6 +293,18 @@ class Trials {
       Subject target(make_);
       continueFrom(SavedBytes(view), frozenAt, target);
     }
+  }
+
+  void loadBesideView() {
+    Subject source(make_);
+    Subject target(make_);
+    source.followUpTo(history_, savePoints.back());
+    target.followUpTo(history_, entriesBesideView);
+    const machine::Machine::Frozen view = target.machine().freeze();
+    if (!view) return;
+    continueFrom(source.save(), source.applied(), target, false);
+    Subject third(make_);
+    continueFrom(SavedBytes(view), entriesBesideView, third);
   }
 
  private:
@@ -335,10 +335,10 @@ class Trials {
       continueFrom(source.save(), point, target);
     }
   }
-  void continueFrom(SavedBytes saved, std::uint64_t last, Subject& target) {
+  void continueFrom(SavedBytes saved, std::uint64_t last, Subject& target, bool reopens = true) {
     target.load(std::move(saved), last);
     target.commitAndCompare(history_);
-    if (target.machine().syncs()) {
+    if (target.machine().keepsState() && reopens) {
       target.sync();
       target.reopen();
     }
@@ -373,8 +373,8 @@ constexpr auto rules = std::to_array<Rule>({
     {&Trials::interruptLoads, "load() is atomic, or a part of the next commit()"},
     {&Trials::findData, "hasData() is true for a store that has data and no mark"},
     {&Trials::saveViews, "The view from freeze() does not see later commands"},
-    {&Trials::checkForm,
-     "A class member named like an optional function has that function's signature"},
+    {&Trials::loadBesideView,
+     "A load() leaves the view from freeze() intact, and needs no new object then"},
 });
 
 }  // namespace

@@ -159,72 +159,11 @@ TEST(CheckMachine, LoadsOverTheRowsOfAStoreThatWritesOnlyInSync) {
   Table::writesAtSync = false;
 }
 
-TEST(CheckMachine, PassesALoadThatIsNoexcept) {
-  struct Quiet : Table {
-    using Table::Table;
-    // NOLINTNEXTLINE(bugprone-exception-escape)
-    bool load(SnapshotSource& source) noexcept { return Table::load(source); }
-  };
-  std::map<std::string, Rows> disks;
-  const auto make = [&](const std::string& path) { return Quiet(disks[path], Mistake::None); };
-  EXPECT_TRUE(raft::checkMachine<Quiet>(make, nextCommand, 42));
-}
-
 struct Plain {
   std::string apply(std::string_view) { return {}; }
   std::string save() const { return {}; }
   void load(std::string_view) {}
 };
-struct Kept : Plain {
-  Mark storedMark() const { return {}; }
-  void commit(const Mark&) {}
-};
-
-template <class M>
-std::string nearMissOf() {
-  const std::vector<std::string> found = machine::MachineOf<M>().nearMisses();
-  return found.empty() ? "" : found.front();
-}
-
-// Each of these compiles with 0.14.0.
-TEST(NearMisses, AreFoundAndStillCompile) {
-  struct FreezesAccounts : Plain {
-    void freeze(int) {}
-  };
-  struct DigestsToText final : Plain {
-    std::string digest() { return {}; }
-  };
-  class HidesDigest : public Plain {
-    [[maybe_unused]] std::uint64_t digest() const { return 0; }
-  };
-  struct TakesMilliseconds : Plain {
-    void onTimeSet(std::chrono::milliseconds, std::chrono::milliseconds) {}
-  };
-  struct HasAnotherMark : Plain {
-    int storedMark() const { return 0; }
-    void commit(int) {}
-  };
-  struct OnlyCommits : Plain {
-    void commit(const Mark&) {}
-  };
-  struct SyncsWithStatus : Kept {
-    bool sync(const Mark&) { return true; }
-  };
-  struct HasDataAt : Kept {
-    bool hasData(int) const { return true; }
-  };
-  using testing::HasSubstr;
-  EXPECT_EQ(nearMissOf<Plain>() + nearMissOf<Kept>(), "");
-  EXPECT_THAT(nearMissOf<FreezesAccounts>(), HasSubstr("freeze()"));
-  EXPECT_THAT(nearMissOf<DigestsToText>(), HasSubstr("digest()"));
-  EXPECT_THAT(nearMissOf<HidesDigest>(), HasSubstr("digest()"));
-  EXPECT_THAT(nearMissOf<TakesMilliseconds>(), HasSubstr("onTimeSet("));
-  EXPECT_THAT(nearMissOf<HasAnotherMark>(), HasSubstr("storedMark()"));
-  EXPECT_THAT(nearMissOf<OnlyCommits>(), HasSubstr("storedMark()"));
-  EXPECT_THAT(nearMissOf<SyncsWithStatus>(), HasSubstr("sync("));
-  EXPECT_THAT(nearMissOf<HasDataAt>(), HasSubstr("hasData()"));
-  EXPECT_FALSE(raft::checkMachine<HasDataAt>([] { return HasDataAt(); }, nextCommand, 1));
-}
 
 struct CommitsAnything : Plain {
   auto commit(auto work) { return work(); }

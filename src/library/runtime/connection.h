@@ -59,6 +59,20 @@ inline void enableKeepalive(int socket, int seconds) {
   set(SOL_SOCKET, SO_KEEPALIVE, 1);
 }
 
+// Linux tunes a send buffer up to tunedSendBytes, which is all that a round trip can then carry. A
+// program may ask for twice net.core.wmem_max. But that ends the tuning, also if it is less.
+inline void widenSendBuffer(int socket) {
+  const int wanted = wideSendBytes;
+  const int probe = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (probe < 0) return;
+  int granted = 0;
+  socklen_t size = sizeof granted;
+  ::setsockopt(probe, SOL_SOCKET, SO_SNDBUF, &wanted, sizeof wanted);
+  ::getsockopt(probe, SOL_SOCKET, SO_SNDBUF, &granted, &size);
+  ::close(probe);
+  if (granted > tunedSendBytes) ::setsockopt(socket, SOL_SOCKET, SO_SNDBUF, &wanted, sizeof wanted);
+}
+
 // Pending operations keep the connection alive.
 class Connection final : public Stream, public std::enable_shared_from_this<Connection> {
  public:
@@ -129,6 +143,10 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
 
   void flush() override {
     if (isOpen_ && !isWriting_ && !isBroken_ && !writeError_) write();
+  }
+
+  void widen() {
+    if (!std::exchange(isWide_, true)) widenSendBuffer(socket_.native_handle());
   }
 
   // Whether connect() has failed, and has found a port at which nobody listens.
@@ -324,6 +342,7 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
   std::uint64_t acknowledgedBytes_ = 0;
   std::error_code writeError_;
   bool isOpen_ = false;
+  bool isWide_ = false;
   bool wasRefused_ = false;
   bool isWatched_ = false;
   bool isDeferred_ = false;

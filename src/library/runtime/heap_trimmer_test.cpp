@@ -15,6 +15,7 @@ constexpr std::size_t partBytes = std::size_t{32} << 10;
 
 // A command replaces most parts. The others keep the old heap from simply shrinking.
 struct Parts {
+  static constexpr bool mayStayEmpty = true;
   std::string apply(std::string_view command) {
     if (command != "replace") return {};
     for (std::size_t i = 0; i < parts.size(); ++i) {

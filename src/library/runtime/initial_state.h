@@ -5,55 +5,42 @@
 #pragma once
 #include <format>
 #include <string>
-#include <tuple>
-#include <vector>
 
+#include "machine/machine.h"
 #include "node/directory/directory.h"
-#include "node/state/snapshot_stream.h"
+#include "node/result.h"
+#include "node/words.h"
 
 namespace raft::runtime {
 
-class InitialState {
- public:
-  // Requires a new machine.
-  explicit InitialState(const machine::Machine& machine)
-      : prefix_(
-            std::format("{}{}-", node::fileName(node::FileKind::Initial), machine.knownVersion())) {
-    if (machine.keepsState()) return;
-    try {
-      const std::optional<std::uint64_t> digest = machine.digest();
-      node::ByteSum saved;
-      if (!digest) machine.save(saved);
-      name_ = prefix_ + std::to_string(digest.value_or(saved.value));
-    } catch (...) {
-      return;  // the first snapshot reports that
-    }
+// Requires a new machine. Returns the name that the directory still lacks, or an empty one.
+inline Result<std::string> checkInitialState(wal::Folder& folder, const machine::Machine& machine) {
+  if (!machine.hashOfNew()) return {};
+  const std::string prefix =
+      std::format("{}{}-", node::fileName(node::FileKind::Initial), machine.knownVersion());
+  const std::string own = std::format("{}{}", prefix, machine.hashOfNew().value_or(0));
+  const wal::Result<node::Directory> directory = node::Directory::list(folder);
+  if (!directory) return notDone(node::codeOf(directory.error()), directory.error().message);
+  for (const std::string& name : directory->namesOf(node::FileKind::Initial)) {
+    if (!name.starts_with(prefix)) continue;
+    if (name == own) return {};
+    // Releases up to 0.17.0 have noted the digest, if the class had one.
+    if (const auto digest = machine.digest();
+        digest && name == std::format("{}{}", prefix, *digest))
+      return {};
+    return notDone(Error::Code::StateNotFresh,
+                   std::format("A new object of the state machine saves other bytes than at its "
+                               "first start, so the log might "
+                               "be applied to it a second time. If the class keeps its state in "
+                               "files, give it storedMark(), "
+                               "commit(), sync() and hasData(), and delete those files: the log is "
+                               "kept. If equal states save "
+                               "different bytes, add `static constexpr bool savesVary = true;` to "
+                               "the class. If you have "
+                               "changed its first state on purpose, delete {}.",
+                               folder.pathOf(name)));
   }
-
-  void noteIfFirst(wal::Folder& folder) const {
-    if (!name_.empty() && notedIn(folder).empty()) std::ignore = node::setMarker(folder, name_);
-  }
-
-  // Returns the sentence of an alarm, or an empty one.
-  std::string differenceIn(wal::Folder& folder) const {
-    const std::string first = name_.empty() ? "" : notedIn(folder);
-    if (first.empty() || first == name_) return {};
-    return "The state machine begins with another state than at its first start. If it keeps its "
-           "own files, it applies commands twice: give it storedMark() and commit(). If that "
-           "difference is intended, delete " +
-           folder.pathOf(first) + ".";
-  }
-
- private:
-  std::string notedIn(wal::Folder& folder) const {
-    for (const std::string& name : folder.list().value_or(std::vector{name_})) {
-      if (name.starts_with(prefix_)) return name;
-    }
-    return {};
-  }
-
-  std::string prefix_;
-  std::string name_ = {};  // empty: it cannot tell
-};
+  return own;
+}
 
 }  // namespace raft::runtime

@@ -1,4 +1,4 @@
-// Classes with a store of their own, written as for 0.14.0, in real members.
+// Classes with a store of their own, in real members.
 #include <atomic>
 #include <future>
 #include <map>
@@ -46,7 +46,9 @@ class Store {
   }
   const Mark& storedMark() const { return place_.file.mark; }
   void commit(const Mark& mark) { place_.file = {text_, mark}; }
-  void load(std::string_view bytes) { text_ = bytes; }
+  void sync(const Mark&) {}
+  bool hasData() const { return !text_.empty(); }
+  void load(SnapshotSource& source) { text_ = source.read(source.left()); }
   std::string save() const { return freeze().save(); }
   std::uint64_t digest() const {
     ++place_.digests;
@@ -91,23 +93,6 @@ class KeptState : public testing::Test {
   std::map<std::size_t, Replica<Store>> replicas;
 };
 
-struct Seeded : Store {
-  using Store::Store;
-  bool hasData() const { return !save().empty(); }
-};
-
-TEST_F(KeptState, EqualStoresStartDespiteAHasDataOfTheirOwn) {
-  std::vector<Replica<Seeded>> members;
-  for (std::size_t i = 0; i < 2; ++i) {
-    places.at(i).file.text = "seed";
-    if (i == 1) one.options[i].join = {one.options[0].address};
-    auto opened = Replica<Seeded>::open(one.options.at(i), [&, i] { return Seeded(places.at(i)); });
-    ASSERT_TRUE(opened) << opened.error().message;
-    members.push_back(std::move(*opened));
-  }
-  EXPECT_EQ(shown(members[1].propose("a")), "seeda");
-}
-
 TEST_F(KeptState, AStoredMarkMayBeAReference) {
   ASSERT_TRUE(start(one.options[0], 0).propose("a"));
   EXPECT_EQ(shown(start(one.options[0], 0).propose("b")), "ab");
@@ -141,32 +126,19 @@ TEST_F(KeptState, NewMembersWhoseSaveThrowsServe) {
   EXPECT_EQ(shown(replicas.at(0).propose("a")), "a");
 }
 
-TEST_F(KeptState, AClassWithoutHasDataWhoseSaveThrowsJoinsWithAWarning) {
-  places[0].file.text = "old";
-  start(one.options[0], 0);
-  places[1].isFull = true;
-  one.options[1].join = {one.options[0].address};
-  const auto hasWarned = std::make_shared<std::atomic<bool>>();
-  one.options[1].onEvent = [hasWarned](const node::Event& event) {
-    if (std::holds_alternative<node::event::StoreNotCopied>(event)) *hasWarned = true;
-  };
-  EXPECT_EQ(shown(start(one.options[1], 1).propose("+")), "old+");
-  EXPECT_TRUE(eventually([&] { return hasWarned->load(); }));
-}
-
 TEST_F(KeptState, AnExceptionFromSaveRaisesAnAlarmAndAnotherTry) {
-  Replica<Store>& replica = start(one.options[0], 0);
-  ASSERT_TRUE(replica.propose("a"));
+  Replica<Store>& founder = start(one.options[0], 0);
+  ASSERT_TRUE(founder.propose("a") && founder.snapshot());
   places[0].isFull = true;
-  EXPECT_THAT(shown(replica.snapshot()), HasSubstr("save() has thrown: no room"));
+  one.options[1].join = {one.options[0].address};
+  Replica<Store>& newcomer = start(one.options[1], 1);
   EXPECT_TRUE(
-      eventually([&] { return replica.status().problemCode == Error::Code::SnapshotFails; }));
-  ASSERT_TRUE(replica.propose("b"));
+      eventually([&] { return founder.status().problemCode == Error::Code::SnapshotFails; }));
+  EXPECT_THAT(founder.status().problem, HasSubstr("save() has thrown: no room"));
+  ASSERT_TRUE(founder.propose("b"));
   places[0].isFull = false;
-  EXPECT_TRUE(eventually([&] {
-    const Status status = replica.status();
-    return status.snapshotIndex != Index{0} && status.alarms.empty();
-  }));
+  EXPECT_EQ(shown(newcomer.read([](const Store& store) { return store.save(); })), "ab");
+  EXPECT_TRUE(eventually([&] { return founder.status().alarms.empty(); }));
 }
 
 TEST_F(KeptState, DigestSeesNoOpenTransaction) {
@@ -180,6 +152,7 @@ TEST_F(KeptState, DigestSeesNoOpenTransaction) {
 }
 
 TEST_F(KeptState, AFetchedSnapshotWaitsForTheViewOfABackup) {
+  three.options[0].snapshotAfterBytes = 1000;  // so it keeps few entries for followers
   for (std::size_t i = 0; i < 3; ++i) start(three.options.at(i), i);
   ASSERT_TRUE(replicas.at(0).transfer(replicas.at(0).status().id));
   Replica<Store>& follower = replicas.at(2);
@@ -195,27 +168,16 @@ TEST_F(KeptState, AFetchedSnapshotWaitsForTheViewOfABackup) {
     const std::vector<MemberStatus> members = replicas.at(0).status().members;
     return !std::ranges::find(members, id, &MemberStatus::id)->isConnected;
   }));
-  for (const char* command : {"c", "d"}) EXPECT_TRUE(replicas.at(0).propose(command));
+  const std::string missed(1000, 'c');
+  for (int i = 0; i < 2; ++i) EXPECT_TRUE(replicas.at(0).propose(missed));
   const Index snapshot = replicas.at(0).snapshot().value_or(0);
   places[2].holdsCommands = false;
-  EXPECT_TRUE(eventually([&] { return follower.status().snapshotIndex == snapshot; }));
+  EXPECT_TRUE(eventually([&] { return follower.status().snapshotIndex >= snapshot; }));
   std::this_thread::sleep_for(std::chrono::milliseconds(200));  // for a load that must not come
   places[2].holdsSaves = false;
   EXPECT_EQ(shown(backup.get()), "ok");
-  EXPECT_EQ(shown(follower.propose("e")), "abcde");
+  EXPECT_EQ(shown(follower.propose("e")), "ab" + missed + missed + "e");
   EXPECT_FALSE(places[2].hasOrphanedView);
-}
-
-struct FreezesAccounts : Journal {
-  void freeze(int) {}
-};
-
-TEST(NearMiss, IsLogged) {
-  Cluster<FreezesAccounts> cluster(1);
-  std::string log;
-  cluster.options[0].log = [&](const std::string& sentence) { log += sentence; };
-  cluster.start(0).stop();
-  EXPECT_THAT(log, HasSubstr("has no public `View freeze()`"));
 }
 
 }  // namespace

@@ -12,6 +12,9 @@ namespace raft::runtime {
 constexpr std::size_t socketBufferBytes = std::size_t{64} << 10;
 // Reads grow up to this size. A frame that comes in one read is not copied.
 constexpr std::size_t maxSocketReadBytes = std::size_t{512} << 10;
+// A socket's send buffer: the most that Linux gives unasked, and what a snapshot transfer asks for.
+constexpr int tunedSendBytes = 4 << 20;
+constexpr int wideSendBytes = node::maxBlocksInFlight * node::defaultBlockBytes;
 // The wait for one of several IP addresses of a name, before the next is tried (as in RFC 8305).
 constexpr Duration connectPatience = std::chrono::milliseconds(250);
 // For Stream::watchPeer().

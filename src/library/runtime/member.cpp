@@ -5,11 +5,13 @@
 #include <atomic>
 #include <chrono>
 #include <mutex>
+#include <tuple>
 #include <utility>
 #include <variant>
 
 #include "node/node.h"
 #include "runtime/address.h"
+#include "runtime/atomic_save_flags.h"
 #include "runtime/backups.h"
 #include "runtime/call_queue.h"
 #include "runtime/credentials.h"
@@ -64,10 +66,6 @@ class EventLoop final : public Member,
     auto node = service != nullptr ? openWhileServing(options, make) : openNode(options, make);
     if (!node) return std::unexpected(node.error());
     node_ = std::move(*node);
-    for (const std::string& each : machine_->nearMisses())
-      report(node::event::FunctionIgnored{each});
-    if (initial_) initial_->noteIfFirst(*folder_);
-    if (initial_) node_->setAlarm(Error::Code::StateNotFresh, initial_->differenceIn(*folder_));
     disk_.usage = folder_->usage();
     board_.publish(node_->status());
     if (status().snapshotIndex != Index{0}) trimmer_.onLoaded(now());
@@ -82,6 +80,15 @@ class EventLoop final : public Member,
            [command = std::move(command), deadline = deadlineAfter(timeout)](
                auto& node, auto complete) mutable {
              node.propose(std::move(command), deadline, std::move(complete));
+           });
+  }
+
+  void proposeOnce(RequestId id, std::string command, Callback<std::string> done,
+                   TimeLimit timeout) override {
+    submit(Effect::Changes, std::move(done),
+           [id = std::move(id), command = std::move(command), deadline = deadlineAfter(timeout)](
+               auto& node, auto complete) mutable {
+             node.proposeOnce(std::move(id), std::move(command), deadline, std::move(complete));
            });
   }
 
@@ -163,12 +170,18 @@ class EventLoop final : public Member,
     if (!folder) return std::unexpected(folder.error());
     folder_ = std::move(*folder);
     machine_ = make();  // after the lock, since it may open files there
-    if (service_ == nullptr) initial_.emplace(*machine_);
+    machine_->useFlags(saveFlags_);
+    const Result<std::string> initial = checkInitialState(*folder_, *machine_);
+    if (!initial) return std::unexpected(initial.error());
     if (service_ != nullptr) service_->adjust(serviceSettings);
     serviceSettings.keepsWholeLog =
         service_ == nullptr && options.listener && options.listener->needsWholeLog();
     disk_.usage = folder_->usage();  // a rewrite of the store needs room
-    return node::Node::open(settingsOf(options), randomSeed(), *this, *folder_, *machine_);
+    OpenedNode node =
+        node::Node::open(settingsOf(options), randomSeed(), *this, *folder_, *machine_);
+    // A full disk is no reason to refuse: the next start tries again.
+    if (node && !initial->empty()) std::ignore = node::setMarker(*folder_, *initial);
+    return node;
   }
 
   // The interim loop touches only the network, the service and the calls.
@@ -208,6 +221,7 @@ class EventLoop final : public Member,
   }
   void flush() override { network_->flush(); }
   bool hasUnsent(node::LinkId link) override { return network_->hasUnsent(link); }
+  void widen(node::LinkId link) override { network_->widen(link); }
   void close(node::LinkId link) override { network_->close(link); }
   void run(node::Worker worker, std::function<void()> work, std::function<void()> then) override {
     const std::size_t number = std::to_underlying(worker);
@@ -316,6 +330,7 @@ class EventLoop final : public Member,
     standIn_.stop();
     network_->shutDown();
     folder_->abandon();
+    saveFlags_->cancel();
     backups_.stop();
     workers_.stop();
     node_.reset();
@@ -359,8 +374,8 @@ class EventLoop final : public Member,
   std::unique_ptr<Network> network_;
   LoopService* service_ = nullptr;
   std::unique_ptr<PosixFolder> folder_;
+  const std::shared_ptr<AtomicSaveFlags> saveFlags_ = std::make_shared<AtomicSaveFlags>();
   std::unique_ptr<machine::Machine> machine_;
-  std::optional<InitialState> initial_;
   CallQueue calls_;
   std::unique_ptr<node::Node> node_;
   StandIn standIn_{*this, node_};

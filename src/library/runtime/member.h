@@ -6,6 +6,7 @@
 #include <string>
 
 #include "machine/machine.h"
+#include "machine/request_id.h"
 #include "node/result.h"
 #include "node/status.h"
 #include "runtime/options.h"
@@ -31,6 +32,8 @@ class Member {
   virtual ~Member() = default;
 
   virtual void propose(std::string command, Callback<std::string> done, TimeLimit timeout) = 0;
+  virtual void proposeOnce(RequestId id, std::string command, Callback<std::string> done,
+                           TimeLimit timeout) = 0;
   // `done` gets a success if `reader` has run and returned.
   virtual void read(Reader reader, Callback<> done, TimeLimit timeout) = 0;
   virtual void readLocal(Reader reader, const ReadBounds& bounds, Callback<> done,

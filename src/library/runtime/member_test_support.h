@@ -12,6 +12,9 @@ namespace raft::runtime {
 // A call fails the test, unless the derived class implements it.
 class PartialMember : public Member {
  public:
+  void proposeOnce(RequestId, std::string, Callback<std::string>, TimeLimit) override {
+    ADD_FAILURE();
+  }
   void readLocal(Reader, const ReadBounds&, Callback<>, TimeLimit) override { ADD_FAILURE(); }
   void readForBackup(Reader, Callback<>, TimeLimit) override { ADD_FAILURE(); }
   void add(std::string, Callback<ServerId>, TimeLimit) override { ADD_FAILURE(); }

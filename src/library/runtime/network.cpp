@@ -87,6 +87,10 @@ class AsioNetwork final : public Network {
     return found != links_.end() && found->second->unsentBytes() != 0;
   }
 
+  void widen(node::LinkId link) override {
+    if (const auto found = links_.find(link); found != links_.end()) found->second->widen();
+  }
+
   void wait(Duration longest) override {
     flush();
     if (longest > Duration::zero()) {

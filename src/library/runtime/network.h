@@ -42,6 +42,7 @@ class Network {
   virtual void close(node::LinkId link) = 0;
   virtual void flush() = 0;
   virtual bool hasUnsent(node::LinkId link) const = 0;
+  virtual void widen(node::LinkId link) = 0;
   virtual std::string ipOf(node::LinkId link) const = 0;
   virtual std::vector<std::string> lastLookupOf(const std::string& address) const = 0;
   virtual void dialAt(node::LinkId link, const std::string& numeric,

@@ -120,7 +120,7 @@ struct Unloadable : Journal {
 };
 
 TEST(Failure, OfLoadNamesItAndTheFolder) {
-  Cluster<Unloadable> cluster(1);
+  Cluster cluster(1);
   ASSERT_TRUE(cluster.start(0).propose("x"));
   cluster[0].stop();
   EXPECT_EQ(shown(Replica<Unloadable>::open(cluster.options[0])),

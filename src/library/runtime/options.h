@@ -160,8 +160,6 @@ struct RecoverOptions {
   // has their password. They keep their data. A cluster that it finds with a quorum at its first
   // start goes on. Set it after a disaster, and never for staging.
   bool retireOldCluster = false;
-  // Receives each warning before the directory changes. Without it, they go to standard error.
-  std::function<void(const std::string&)> onWarning = {};
 };
 
 }  // namespace raft

@@ -9,11 +9,13 @@
 #include <utility>
 
 #include "machine/machine.h"
+#include "machine/request_id.h"
 #include "machine/state_machine.h"
 #include "node/result.h"
 #include "node/status.h"
 #include "runtime/member.h"
 #include "runtime/options.h"
+#include "runtime/reading.h"
 #include "runtime/waiting.h"
 
 namespace raft {
@@ -26,8 +28,8 @@ concept OwningCallback = !std::is_trivially_copy_constructible_v<Done> &&
 // One member of a cluster, with its copy of the state. It is thread-safe, and every call works on
 // any member, whether it leads or not.
 //
-// Each call on an open member, except status(), position() and stop(), has a blocking form and a
-// form with a callback, which may be move-only. The optional last argument replaces
+// Each call on an open member, except status(), position(), the views and stop(), has a blocking
+// form and a form with a callback, which may be move-only. The optional last argument replaces
 // Options::timeout. An error says whether the call was NotDone, or its outcome is Unknown.
 //
 // One thread, the event loop, applies commands and runs reads and callbacks, so these must be fast.
@@ -44,8 +46,10 @@ concept OwningCallback = !std::is_trivially_copy_constructible_v<Done> &&
 //   serving, and retries.
 // - Anywhere else in the state machine of a running member, or in a callback, it stops the member.
 //   status().problem has its text; for apply(), it also names the entry and the command.
-template <StateMachine M>
-class Replica {
+//
+// M is a StateMachine. If it is not, the compiler's first error names the function and its form.
+template <class M>
+class Replica : machine::Contract<M> {
  public:
   // The value of a read with this function: a copy of what the function returns.
   template <class Function>
@@ -58,7 +62,8 @@ class Replica {
   // `make` returns the state before the first command. It runs after the directory is locked, so
   // the state machine can keep files there. The first `make` and load() run on the caller's thread
   // and stack. The member keeps `make`, and calls it again on its own threads before it loads a
-  // snapshot. These have stacks of 32 MiB, or of `ulimit -s` if that is larger.
+  // snapshot, or tries one that it has saved. These have stacks of 32 MiB, or of `ulimit -s` if
+  // that is larger.
   static Result<Replica> open(const Options& options, std::function<M()> make) {
     auto member = runtime::Member::open(options, machineFrom(make));
     if (!member) return std::unexpected(std::move(member.error()));
@@ -70,9 +75,9 @@ class Replica {
   }
 
   // Creates a single-member cluster with a new ID from the backup at `path`, in the empty or
-  // missing directory `options.data`. Then open() it with these options, and let the others join
-  // with empty directories. After NotDone, the directory is as before. After Unknown, or if open()
-  // fails with Unfinished after a crash, repeat the call.
+  // missing directory `options.data`. A store must be empty, too. Then open() it with these
+  // options, and let the others join with empty directories. After NotDone, the directory is as
+  // before. After Unknown, or if open() fails with Unfinished after a crash, repeat the call.
   static Result<> restore(const Options& options, const std::string& path,
                           std::function<M()> make) {
     return runtime::Member::restore(options, path, machineFrom(make));
@@ -128,8 +133,9 @@ class Replica {
 
   // Replicates a command of at most node::maxCommandBytes, and returns its reply once a majority
   // has it on disk. On success it was applied exactly once, even across leader changes: the member
-  // retries and deduplicates it until the timeout. A second propose() is a new command. One
-  // thread's commands on one member are applied in the order of its calls, if at all.
+  // retries and deduplicates it until the timeout. A second propose() is a new command, unless
+  // it has the same RequestId. One thread's commands on one member are applied in the order of its
+  // calls, if at all.
   Result<std::string> propose(std::string command, TimeLimit timeout = {}) {
     return wait<std::string>(timeout, [&](auto done) {
       member_->propose(std::move(command), std::move(done), timeout);
@@ -139,19 +145,34 @@ class Replica {
     member_->propose(std::move(command), std::move(done), timeout);
   }
 
+  // The same, but all calls with this ID apply the command once, and return its first reply. So
+  // repeat it after any error or crash, at any member. The cluster remembers the last command of
+  // 100,000 clients, each for at least an hour, and refuses a further client with Overloaded. Of
+  // their replies, it keeps the newest 16 MiB. A restore forgets all clients.
+  Result<std::string> propose(RequestId id, std::string command, TimeLimit timeout = {}) {
+    return wait<std::string>(timeout, [&](auto done) {
+      member_->proposeOnce(std::move(id), std::move(command), std::move(done), timeout);
+    });
+  }
+  void propose(RequestId id, std::string command, Callback<std::string> done,
+               TimeLimit timeout = {}) {
+    member_->proposeOnce(std::move(id), std::move(command), std::move(done), timeout);
+  }
+
   // Performs a linearizable read: calls `function` on the event loop, with a state that includes
   // every command completed on any member before this call. Its value may be void, and must not
-  // point into the state. If it throws, the read is NotDone, and the member keeps running.
+  // point into the state: a pointer, an iterator or a view does not compile. If it throws, the read
+  // is NotDone, and the member keeps running.
   //
   // `function` never runs after the blocking form has returned, so it may refer to the caller's
   // stack. If it has started by the timeout, the call waits for it to finish.
   template <std::invocable<const M&> Function>
   Result<ValueOf<Function>> read(Function function, TimeLimit timeout = {}) const {
-    return awaitRead(std::move(function), std::nullopt, timeout);
+    return awaitRead(ofState(std::move(function)), std::nullopt, timeout);
   }
   template <std::invocable<const M&> Function>
   void read(Function function, Callback<ValueOf<Function>> done, TimeLimit timeout = {}) const {
-    beginRead(std::move(function), std::nullopt, std::move(done), timeout);
+    beginRead(ofState(std::move(function)), std::nullopt, std::move(done), timeout);
   }
 
   // As read(), but on the state that this member has applied, which is committed and may be old. It
@@ -164,12 +185,26 @@ class Replica {
   template <std::invocable<const M&> Function>
   Result<ValueOf<Function>> readLocal(Function function, const ReadBounds& bounds = {},
                                       TimeLimit timeout = {}) const {
-    return awaitRead(std::move(function), bounds, timeout);
+    return awaitRead(ofState(std::move(function)), bounds, timeout);
   }
   template <std::invocable<const M&> Function>
   void readLocal(Function function, const ReadBounds& bounds, Callback<ValueOf<Function>> done,
                  TimeLimit timeout = {}) const {
-    beginRead(std::move(function), bounds, std::move(done), timeout);
+    beginRead(ofState(std::move(function)), bounds, std::move(done), timeout);
+  }
+  // Returns what freeze() of the class gives at a linearizable read, as a `std::shared_ptr` to a
+  // constant. Read it on any thread and for any time, while commands continue. It stays valid when
+  // the member loads a snapshot or stops, since it keeps its object alive.
+  auto view(TimeLimit timeout = {}) const
+    requires machine::Freezes<M>
+  {
+    return awaitRead(std::mem_fn(&machine::MachineOf<M>::view), std::nullopt, timeout);
+  }
+  // The same at a local read.
+  auto viewLocal(const ReadBounds& bounds = {}, TimeLimit timeout = {}) const
+    requires machine::Freezes<M>
+  {
+    return awaitRead(std::mem_fn(&machine::MachineOf<M>::view), bounds, timeout);
   }
   // A position after every command and read that has completed at this member, for
   // ReadBounds::after at any member. It never blocks.
@@ -225,7 +260,7 @@ class Replica {
 
   // Saves a snapshot on this member, so that its next start replays no earlier command. It needs no
   // quorum. Returns the index of the last included entry, once the snapshot is durable. If save()
-  // has never returned bytes, the log is kept, and the index is the previous snapshot's, or 0.
+  // may be a stub, the call fails with SnapshotRefused, and the log is kept.
   Result<Index> snapshot(TimeLimit timeout = {}) {
     return wait<Index>(timeout, [&](auto done) { member_->snapshot(std::move(done), timeout); });
   }
@@ -270,6 +305,10 @@ class Replica {
   void propose(std::string command, OwningCallback<std::string> auto done, TimeLimit timeout = {}) {
     propose(std::move(command), shared<std::string>(std::move(done)), timeout);
   }
+  void propose(RequestId id, std::string command, OwningCallback<std::string> auto done,
+               TimeLimit timeout = {}) {
+    propose(std::move(id), std::move(command), shared<std::string>(std::move(done)), timeout);
+  }
   template <std::invocable<const M&> Function, OwningCallback<ValueOf<Function>> Done>
   void read(Function function, Done done, TimeLimit timeout = {}) const {
     read(std::move(function), shared<ValueOf<Function>>(std::move(done)), timeout);
@@ -312,27 +351,26 @@ class Replica {
   Status status() const { return member_->status(); }
 
   // Transfers leadership, ends all pending calls, saves a snapshot if one is due, and releases the
-  // port and the data directory. Later calls are NotDone. It returns when all that is done, except
-  // on the event loop, where it only begins the shutdown.
+  // port and the data directory. Any other save or load ends at its next write or read. Later calls
+  // are NotDone. It returns when all that is done, except on the event loop, where it only begins
+  // the shutdown.
   void stop() { member_->stop(); }
 
  private:
-  // Shared by the two halves of a read, so that neither function nor value needs a copy.
   template <class Function>
-  struct Reading {
-    explicit Reading(Function f) : function(std::move(f)) {}
-    void run(const machine::Machine& machine) {
-      const M& state = static_cast<const machine::MachineOf<M>&>(machine).state();
-      if constexpr (std::is_void_v<ValueOf<Function>>) {
-        std::invoke(function, state);
-        result.emplace();
-      } else {
-        result.emplace(std::in_place, std::invoke(function, state));
-      }
-    }
-    Function function;
-    std::optional<Result<ValueOf<Function>>> result;
-  };
+  using Reading = runtime::Reading<M, Function>;
+
+  template <class Function>
+  static auto ofState(Function function) {
+    static_assert(
+        !runtime::borrows<ValueOf<Function>>,
+        "the function of a read must return a copy, such as a std::string, and no pointer, "
+        "iterator or view: later commands change the state");
+    return [function = std::move(function)](
+               const machine::MachineOf<M>& machine) mutable -> ValueOf<Function> {
+      return std::invoke(function, machine.state());
+    };
+  }
 
   Replica(std::shared_ptr<runtime::Member> member, TimeLimit timeout)
       : member_(std::move(member)), timeout_(timeout.valueOr({})) {}
@@ -345,8 +383,8 @@ class Replica {
     member_->readLocal(std::move(reader), *bounds, std::move(done), timeout);
   }
   template <class Function>
-  Result<ValueOf<Function>> awaitRead(Function function, const Bounds& bounds,
-                                      TimeLimit timeout) const {
+  Result<typename Reading<Function>::Value> awaitRead(Function function, const Bounds& bounds,
+                                                      TimeLimit timeout) const {
     Reading<Function> reading(std::move(function));
     const auto gate = std::make_shared<runtime::Gate>();
     const auto reader = [gate, &reading](const machine::Machine& machine) {
@@ -359,8 +397,8 @@ class Replica {
     return std::unexpected(std::move(ran.error()));
   }
   template <class Function>
-  void beginRead(Function function, const Bounds& bounds, Callback<ValueOf<Function>> done,
-                 TimeLimit timeout) const {
+  void beginRead(Function function, const Bounds& bounds,
+                 Callback<typename Reading<Function>::Value> done, TimeLimit timeout) const {
     const auto reading = std::make_shared<Reading<Function>>(std::move(function));
     auto finish = [reading, done = std::move(done)](Result<> ran) {
       if (!ran) reading->result.emplace(std::unexpected(std::move(ran.error())));

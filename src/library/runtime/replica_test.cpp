@@ -185,6 +185,8 @@ TEST(Replica, AnExceptionOfACallbackStopsTheMember) {
 }
 
 struct Unsyncable : Journal {
+  void load(SnapshotSource& source) { *text = source.read(source.left()); }
+  bool hasData() const { return !text->empty(); }
   Mark storedMark() const { return {}; }
   void commit(const Mark&) {}
   void sync(const Mark&) const {

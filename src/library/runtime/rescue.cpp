@@ -1,6 +1,5 @@
 #include "runtime/rescue.h"
 
-#include <cstdio>
 #include <filesystem>
 #include <format>
 #include <utility>
@@ -85,22 +84,15 @@ std::uint32_t hashOfBackup(const wal::BackupHeader& header) {
       hashWith(hashWith(header.cluster, header.milliseconds), header.size));
 }
 
-void warnOfRecovery(const RecoverOptions& options, const std::string& warning) {
-  if (options.onWarning) return options.onWarning(warning);
-  (void)std::fprintf(stderr, "raftlab: warning: %s\n", warning.c_str());
-}
-
 Result<> recoverFolder(const std::string& path, const node::GetMachine& machine,
                        const RecoverOptions& options) {
   const auto folder = openSurvivor(path);
   if (!folder) return std::unexpected(folder.error());
   machine::Machine& made = machine();
-  if (const std::string why = InitialState(made).differenceIn(**folder); !why.empty())
-    warnOfRecovery(options, why);
+  if (const auto initial = checkInitialState(**folder, made); !initial)
+    return std::unexpected(initial.error());
   Result<node::Survivor> survivor = loadSurvivor(**folder, made, {}, options.stopBefore);
   if (!survivor) return std::unexpected(survivor.error());
-  if (!survivor->whyUncopied.empty())
-    warnOfRecovery(options, node::sentenceOf(node::event::StoreNotCopied{survivor->whyUncopied}));
   const auto cluster =
       recoverSurvivor(**folder, std::move(*survivor), {}, options.retireOldCluster);
   if (!cluster) return std::unexpected(cluster.error());
@@ -148,16 +140,13 @@ Result<Restored> restoreBackup(const std::string& path, const Options& member,
   const auto folder = PosixFolder::open(member.data);
   if (!folder) return std::unexpected(folder.error());
   made.paths = missing;
-  const auto warn = [](const std::string& why) {
-    warnOfRecovery({}, node::sentenceOf(node::event::StoreNotCopied{why}));
-  };
   const Result<std::uint64_t> cluster =
       changeFolder(**folder, node::Marker::Restore, member.names.restore, [&] {
         return node::restoreAlone(
             **folder, machine,
             {*backup->blocks, path, member.address, randomSeed(), backup->header.version,
              member.names, sinceEpochOf<std::chrono::system_clock>(), randomSeed(),
-             hashOfBackup(backup->header), warn, retiredCluster});
+             hashOfBackup(backup->header), retiredCluster});
       });
   if (!cluster) return std::unexpected(cluster.error());
   return Restored{backup->header, *cluster};

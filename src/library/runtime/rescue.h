@@ -28,7 +28,7 @@ enum class RestoreTarget : std::uint8_t {
 RestoreTarget examineTarget(const std::string& path, const std::string& data);
 
 // Founds a cluster of one in the folder of `member`, which is made if it is missing. A NotDone
-// leaves no new file or folder, but for a copy of the store. It runs on the caller's thread.
+// leaves no new file or folder. It runs on the caller's thread.
 Result<Restored> restoreBackup(const std::string& path, const Options& member,
                                const node::GetMachine& machine, std::uint64_t retiredCluster = 0);
 

@@ -47,7 +47,7 @@ TEST(Backup, RestoresAMachineThatFreezes) { expectBackupsToRestore<StreamedJourn
 // A Journal whose frozen state calls `beforeSave`, and saves what that returns after its text.
 struct Hooked : Journal {
   struct Frozen {
-    std::string save() const { return text + beforeSave(); }
+    std::string save() const { return text.empty() ? text : text + beforeSave(); }
     std::string text;
   };
   Frozen freeze() const { return {*text}; }
@@ -136,9 +136,12 @@ struct Unsavable : Journal {
   }
 };
 
-struct RefusingStore : Refusing {
+struct RefusingStore : Journal {
+  bool load(SnapshotSource&) { return false; }
   Mark storedMark() const { return {}; }
   void commit(const Mark&) {}
+  void sync(const Mark&) {}
+  bool hasData() const { return false; }
 };
 
 TEST(Restore, AFailureLeavesNeitherItsOwnFilesNorThoseOfAStore) {
@@ -159,6 +162,7 @@ TEST(Restore, AFailureLeavesNeitherItsOwnFilesNorThoseOfAStore) {
 
 struct SecondVersion {
   static constexpr std::uint32_t machineVersion = 2;
+  static constexpr bool mayStayEmpty = true;
   std::string apply(const Context& context, std::string_view) {
     return std::to_string(context.version.value);
   }

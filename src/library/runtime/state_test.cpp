@@ -1,5 +1,5 @@
-// Classes that could lose their state or their leader unnoticed.
-#include <filesystem>
+// Classes that could lose their state or their leader unnoticed, and unusual ones that do not.
+#include <atomic>
 #include <thread>
 
 #include <gmock/gmock.h>
@@ -12,12 +12,6 @@ namespace raft::runtime::state_test {
 
 using enum Error::Code;
 using testing::HasSubstr;
-
-std::string alarmOf(const auto& replica, Error::Code code) {
-  const Status status = replica.status();
-  const auto found = std::ranges::find(status.alarms, code, &Alarm::code);
-  return found == status.alarms.end() ? "" : found->message;
-}
 
 TEST(NewObject, IsMadeOnlyWhileItsDirectoryIsLocked) {
   Cluster cluster(1);
@@ -46,166 +40,113 @@ struct Leftover : Journal {
   static inline std::string file;
 };
 
-TEST(NewObject, IsReportedIfItIsNotFresh) {
+TEST(NewObject, IsRefusedIfItIsNotFresh) {
   Cluster<Leftover> cluster(1);
   Leftover::file = "first";
   ASSERT_TRUE(cluster.start(0).propose("a"));
-  EXPECT_EQ(alarmOf(cluster.start(0), StateNotFresh), "");
+  cluster[0].stop();
   Leftover::file = "firsta";
-  std::string log;
-  cluster.options[0].log = [&](const std::string& sentence) { log += sentence; };
-  EXPECT_TRUE(cluster.start(0).propose("b"));
-  const std::string alarm = alarmOf(cluster[0], StateNotFresh);
+  EXPECT_THAT(shown(Replica<Leftover>::open(cluster.options[0])), HasSubstr("storedMark()"));
+  EXPECT_EQ(Replica<Leftover>::recover(cluster.options[0].data).error_or(Error()).code,
+            StateNotFresh);
+  Leftover::file = "first";
+  cluster.start(0);
+  EXPECT_EQ(cluster.textAt(0), "firsta");
+}
+
+// Whatever that class does with the directory, a correct one finds all commands in it.
+template <class Wrong>
+void expectNoLoss(const std::string& remedy) {
+  Cluster<Wrong> cluster(1);
+  const Options& options = cluster.options[0];
+  ASSERT_TRUE(cluster.start(0).propose("ab"));
+  EXPECT_THAT(shown(cluster[0].backup(cluster.scratch / "backup")), HasSubstr(remedy));
+  EXPECT_THAT(shown(cluster[0].snapshot()), HasSubstr(remedy));
   cluster[0].stop();
-  cluster.options[0].log = nullptr;
-  EXPECT_THAT(log, HasSubstr("storedMark()"));
-  testing::internal::CaptureStderr();
-  EXPECT_EQ(shown(Replica<Leftover>::recover(cluster.options[0].data)), "ok");
-  EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr(alarm));
-  ASSERT_THAT(alarm, HasSubstr(cluster.options[0].data));
-  const std::size_t path = alarm.find(cluster.options[0].data);
-  EXPECT_TRUE(std::filesystem::remove(alarm.substr(path, alarm.size() - path - 1)));
-  EXPECT_EQ(alarmOf(cluster.start(0), StateNotFresh), "");
+  EXPECT_THAT(shown(Replica<Wrong>::recover(options.data)), HasSubstr(remedy));
+  EXPECT_EQ(shown(Replica<Journal>::open(options).value().propose("c")), "3");
 }
 
-struct Counting : Journal {
-  int load(std::string_view bytes) {
-    return fails ? 13 : static_cast<int>(text->assign(bytes).size());
-  }
-  static inline bool fails = false;
-};
-
-TEST(PositiveLoad, KeepsTheLastSnapshotUnlessItIsACount) {
-  Cluster<Counting> cluster(1);
-  ASSERT_TRUE(cluster.start(0).propose("a"));
-  Counting::fails = true;
-  EXPECT_TRUE(cluster.start(0).propose("b"));
-  Counting::fails = false;
-  EXPECT_THAT(alarmOf(cluster[0], SnapshotFails), HasSubstr("positive number"));
-  EXPECT_THAT(shown(cluster[0].snapshot()), HasSubstr("positive number"));
-  EXPECT_THAT(shown(cluster[0].backup(cluster.scratch / "backup")), HasSubstr("positive number"));
-
-  const Index kept = cluster.start(0).status().snapshotIndex;
-  EXPECT_EQ(cluster.textAt(0), "ab");
-  EXPECT_EQ(alarmOf(cluster[0], SnapshotFails), "");
-  EXPECT_GT(cluster[0].snapshot().value_or(0), kept);
-}
-
-TEST(PositiveLoad, RestoresOnlyIfItIsACount) {
-  Cluster<Counting> cluster(1);
-  const std::string backup = cluster.scratch / "backup";
-  ASSERT_TRUE(cluster.start(0).propose("a"));
-  ASSERT_TRUE(cluster[0].backup(backup));
-  const auto restore = [&] { return Replica<Counting>::restore(cluster.options[1], backup); };
-  Counting::fails = true;
-  EXPECT_THAT(shown(restore()), HasSubstr("positive number"));
-  Counting::fails = false;
-  EXPECT_EQ(shown(restore()), "ok");
-}
-
-struct Stamped : Journal {
-  std::string save() const { return std::to_string(++clock) + " " + *text; }
-  int load(std::string_view bytes) {
-    *text = bytes.substr(bytes.find(' ') + 1);
-    return static_cast<int>(bytes.size());
-  }
-  static inline int clock = 0;
-};
-
-TEST(TimeStamp, PreventsNeitherSnapshotsNorARecovery) {
-  Cluster<Stamped> cluster(1);
-  for (const char* command : {"first", "b"}) {
-    ASSERT_TRUE(cluster.start(0).propose(command));
-    EXPECT_EQ(shown(cluster[0].snapshot()), "ok");
-  }
-  cluster[0].stop();
-  std::string warning;
-  const RecoverOptions options{.onWarning = [&](const std::string& text) { warning = text; }};
-  EXPECT_EQ(shown(Replica<Stamped>::recover(options, cluster.options[0].data)), "ok");
-  EXPECT_THAT(warning, HasSubstr("begins with another state"));
-  EXPECT_EQ(shown(cluster.start(0).propose("c")), "7");
-}
-
-// A failed load returns the number of unread bytes, which is the same.
-struct StampedCounter {
-  std::string apply(std::string_view) { return std::to_string(++count); }
-  std::string save() const { return std::to_string(++clock) + std::to_string(count); }
-  std::size_t load(std::string_view bytes) {
-    if (!fails) count = bytes.back() - '0';
-    return bytes.size();
-  }
-  int count = 0;
-  static inline int clock = 100'000;
-  static inline bool fails = false;
-};
-
-TEST(TimeStamp, InAStateOfAFixedSizeEndsSnapshotsOnlyIfTheLoadHasFailed) {
-  Cluster<StampedCounter> cluster(1);
-  for (const bool fails : {false, false, true, false}) {
-    StampedCounter::fails = fails;
-    ASSERT_TRUE(cluster.start(0).propose("a"));
-    EXPECT_EQ(cluster[0].snapshot().has_value(), !fails);
-  }
-  EXPECT_EQ(shown(cluster[0].propose("a")), "5");
-  const std::string backup = cluster.scratch / "backup";
-  ASSERT_TRUE(cluster[0].backup(backup));
-  EXPECT_EQ(shown(Replica<StampedCounter>::restore(cluster.options[1], backup)), "ok");
-}
-
-TEST(TimeStamp, InAStateThatNoCommandHasChangedEndsNoSnapshots) {
-  StampedCounter::fails = false;
-  Cluster<StampedCounter> cluster(1);
-  ASSERT_TRUE(cluster.start(0).read([](const StampedCounter& it) { return it.count; }));
-  ASSERT_GT(cluster[0].snapshot().value_or(0), Index{0});
-  ASSERT_TRUE(cluster.start(0).propose("a"));
-  EXPECT_EQ(shown(cluster[0].snapshot()), "ok");
-}
-
-// Its snapshot has no trace of a command either.
-TEST(TimeStamp, AFailedLoadOfARecoveredStateEndsSnapshots) {
-  StampedCounter::fails = false;
-  Cluster<StampedCounter> cluster(1);
-  ASSERT_TRUE(cluster.start(0).propose("a"));
-  cluster[0].stop();
-  ASSERT_EQ(shown(Replica<StampedCounter>::recover(cluster.options[0].data)), "ok");
-  StampedCounter::fails = true;
-  ASSERT_TRUE(cluster.start(0).propose("a"));
-  EXPECT_FALSE(cluster[0].snapshot());
-  StampedCounter::fails = false;
-  EXPECT_EQ(shown(cluster.start(0).propose("a")), "3");
-}
-
-struct Viewing : Journal {
-  std::string_view load(std::string_view bytes) { return fails ? bytes : *text = bytes; }
-  static inline bool fails = false;
-};
-
-TEST(LoadWithAView, GetsSnapshotsAndLosesNothingIfItFails) {
-  Cluster<Viewing> cluster(1);
-  for (const bool fails : {false, true, false}) {
-    Viewing::fails = fails;
-    ASSERT_TRUE(cluster.start(0).propose("a"));
-    EXPECT_EQ(cluster[0].snapshot().has_value(), !fails);
-  }
-  EXPECT_EQ(cluster.textAt(0), "aaa");
-}
-
-struct Stub : Journal {
+struct SaveIsStub : Journal {
   std::string save() const { return {}; }
+};
+struct LoadIsStub : Journal {
   void load(std::string_view) {}
 };
+struct LoadStopsEarly : Journal {
+  void load(SnapshotSource& source) { *text = source.read(1); }
+};
 
-TEST(EmptySnapshot, ReplacesNoLog) {
-  Cluster<Stub> cluster(1);
-  EXPECT_EQ(shown(cluster.start(0).propose("a")), "1");
-  EXPECT_EQ(shown(cluster.start(0).propose("b")), "2");
-  EXPECT_EQ(cluster[0].snapshot().value_or(1), Index{0});
+struct SavesOnlyNews : Journal {
+  std::string save() const { return text->substr(std::exchange(saved, text->size())); }
+  mutable std::size_t saved = 0;
+};
+
+TEST(WrongClass, StopsIfASaveHasOnlyWhatIsNew) {
+  Cluster<SavesOnlyNews> cluster(1);
+  ASSERT_TRUE(cluster.start(0).propose("ab"));
+  EXPECT_THAT(shown(cluster[0].snapshot()), HasSubstr("Let each call write the whole state"));
+}
+
+TEST(WrongClass, LosesNothingWithAStubForSave) { expectNoLoss<SaveIsStub>("Let save() write"); }
+TEST(WrongClass, LosesNothingWithAStubForLoad) { expectNoLoss<LoadIsStub>("Let load() restore"); }
+TEST(WrongClass, LosesNothingIfLoadStopsEarly) {
+  expectNoLoss<LoadStopsEarly>("1 of 2 bytes unread");
+}
+
+TEST(WrongClass, DoesNotOpenASnapshotThatItLoadsInPart) {
+  Cluster cluster(1);
+  ASSERT_TRUE(cluster.start(0).propose("ab") && cluster[0].snapshot());
   cluster[0].stop();
-  EXPECT_THAT(shown(Replica<Stub>::recover(cluster.options[0].data)), HasSubstr("gives no bytes"));
+  EXPECT_THAT(shown(Replica<LoadIsStub>::open(cluster.options[0])),
+              HasSubstr("Let load() restore"));
+  EXPECT_THAT(shown(Replica<LoadStopsEarly>::open(cluster.options[0])), HasSubstr("unread"));
   EXPECT_EQ(shown(cluster.start(0).propose("c")), "3");
 }
 
-// A busy machine may cause an election, too. But a silent leader loses each attempt.
+TEST(WrongClass, StopsBeforeTheLogOfAStubGrowsForEver) {
+  Cluster<SaveIsStub> cluster(1);
+  cluster.options[0].snapshotAfterBytes = 4096;
+  Replica<SaveIsStub>& replica = cluster.start(0);
+  for (int i = 0; i < 5000 && replica.propose(std::string(100, 'x'));) ++i;
+  EXPECT_TRUE(eventually([&] { return replica.status().isStopped; }));
+  EXPECT_THAT(replica.status().problem, HasSubstr("mayStayEmpty"));
+}
+
+template <class Unusual>
+void expectService() {
+  Cluster<Unusual> cluster(1);
+  const std::string backup = cluster.scratch / "backup";
+  for (int i = 0; i < 3; ++i) {
+    ASSERT_TRUE(cluster.start(0).propose("a"));
+    EXPECT_EQ(shown(cluster[0].snapshot()), "ok");
+    EXPECT_EQ(shown(cluster[0].backup(backup)), "ok");
+    EXPECT_EQ(cluster[0].status().problem, "");
+  }
+  const std::string text = cluster.textAt(0);
+  cluster[0].stop();
+  EXPECT_EQ(shown(Replica<Unusual>::recover(cluster.options[0].data)), "ok");
+  EXPECT_EQ(shown(Replica<Unusual>::restore(cluster.options[1], backup)), "ok");
+  for (const std::size_t i : {0, 1}) {
+    cluster.start(i);
+    EXPECT_EQ(cluster.textAt(i), text);
+  }
+}
+
+struct Stamped : Journal {
+  static constexpr bool savesVary = true;
+  std::string save() const { return std::to_string(++clock) + " " + *text; }
+  void load(std::string_view bytes) { *text = bytes.substr(bytes.find(' ') + 1); }
+  static inline std::atomic<int> clock = 0;
+};
+struct Stateless : Journal {
+  static constexpr bool mayStayEmpty = true;
+  std::string apply(std::string_view command) { return std::string(command); }
+};
+
+TEST(UnusualClass, ServesWithBytesThatNeverRepeat) { expectService<Stamped>(); }
+TEST(UnusualClass, ServesWithoutAState) { expectService<Stateless>(); }
+
 struct Drained : Journal {
   std::string apply(std::string_view command) { return *text = command; }
 };
@@ -221,6 +162,7 @@ TEST(EmptySnapshot, ReplacesOneWithBytesOfTheSameClass) {
   }
 }
 
+// A busy machine may cause an election, too. But a silent leader loses each attempt.
 void expectLongReadToKeepLeader(Cluster<>& cluster) {
   cluster.startFounders();
   EXPECT_TRUE(eventually([&] {

@@ -49,6 +49,8 @@ class Store {
     void save(SnapshotSink& sink) const;
   };
   Frozen freeze() const { return {data_.freeze(), digest()}; }
+  // load() checks a digest of its own, and so needs no second save.
+  static constexpr bool savesVary = true;
   void save(SnapshotSink& sink) const { freeze().save(sink); }
   bool load(SnapshotSource& source);
   std::uint64_t digest() const { return data_.digest(); }

@@ -1,14 +1,11 @@
 // Opens the data directories of 0.16.0/runtime/stores.tar.gz, which have the markers of a store.
-#include <atomic>
 #include <chrono>
 #include <exception>
 #include <iostream>
 #include <stdexcept>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <utility>
-#include <variant>
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
@@ -49,31 +46,22 @@ struct Store {
   explicit Store(std::string first) : text(std::move(first)) {}
   std::string apply(std::string_view command) { return text += command; }
   std::string save() const { return text; }
-  void load(std::string_view bytes) { text = bytes; }
+  void load(raft::SnapshotSource& source) { text = source.read(source.left()); }
   const raft::Mark& storedMark() const { return mark; }
   void commit(const raft::Mark& next) { mark = next; }
+  void sync(const raft::Mark& last) const { require(last == mark, "a sync has another mark"); }
+  bool hasData() const { return !text.empty(); }
 
   std::string text;
   raft::Mark mark = {};
-};
-
-struct Seeded : Store {
-  using Store::Store;
-  bool hasData() const { return !text.empty(); }
-};
-
-struct Synced : Seeded {
-  using Seeded::Seeded;
-  void sync(const raft::Mark& last) const { require(last == mark, "a sync has another mark"); }
 };
 
 raft::Options optionsFor(const std::string& name) {
   return {.data = "data/" + name, .address = freeAddress()};
 }
 
-template <class M>
-raft::Result<raft::Replica<M>> openWith(const std::string& text, const raft::Options& options) {
-  return raft::Replica<M>::open(options, [text] { return M(text); });
+raft::Result<raft::Replica<Store>> openWith(const std::string& text, const raft::Options& options) {
+  return raft::Replica<Store>::open(options, [text] { return Store(text); });
 }
 
 void requireText(auto& replica, const std::string& expected) {
@@ -85,28 +73,20 @@ void openSeeded() {
   raft::Options one = optionsFor("seeded-1");
   raft::Options other = optionsFor("seeded-2");
   one.bootstrap = other.bootstrap = {one.address, other.address};
-  require(!openWith<Seeded>("", one), "a seeded directory accepts an empty store");
-  auto first = value(openWith<Seeded>("seed", one));
-  auto second = value(openWith<Seeded>("seed", other));
+  require(!openWith("", one), "a seeded directory accepts an empty store");
+  auto first = value(openWith("seed", one));
+  auto second = value(openWith("seed", other));
   requireText(first, "seeda");
   requireText(second, "seeda");
 }
 
-// The member has not yet saved a copy of its own store, and does so when it joins.
+// The member was about to join with a store of its own.
 void openUncopied(const std::string& leader) {
-  std::atomic<bool> isCopied = false;
   raft::Options joining = optionsFor("uncopied");
   joining.join = {leader};
-  joining.onEvent = [&](const raft::node::Event& event) {
-    const auto* copied = std::get_if<raft::node::event::StoreCopied>(&event);
-    if (copied != nullptr && !copied->path.empty()) isCopied = true;
-  };
-  auto joiner = value(openWith<Store>("own", joining));
+  require(!openWith("own", joining), "a member overwrites a store with other data");
+  auto joiner = value(openWith("", joining));
   requireText(joiner, "b");
-  for (const auto end = std::chrono::steady_clock::now() + patience; !isCopied;) {
-    require(std::chrono::steady_clock::now() < end, "the store is not copied");
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
-  }
 }
 
 }  // namespace
@@ -114,7 +94,7 @@ void openUncopied(const std::string& leader) {
 int main() try {
   openSeeded();
   const raft::Options alone = optionsFor("syncing");
-  auto syncing = value(openWith<Synced>("", alone));
+  auto syncing = value(openWith("", alone));
   requireText(syncing, "b");
   value(syncing.snapshot(patience));
   openUncopied(alone.address);

@@ -41,7 +41,9 @@ bool LeaderInbox::enqueue(ServerId from, std::string_view payload) {
 bool LeaderInbox::enqueueOwn(const machine::Payload& payload) {
   constexpr std::uint64_t lengthBytes = 4;
   std::uint64_t bytes = 0;
-  if (const auto* batch = std::get_if<machine::CommandBatch>(&payload)) {
+  const auto* withIds = std::get_if<machine::ClientBatch>(&payload);
+  if (const auto* batch =
+          withIds ? &withIds->batch : std::get_if<machine::CommandBatch>(&payload)) {
     for (const std::string_view command : batch->commands) bytes += lengthBytes + command.size();
   }
   return stampAndQueue(server_.id, bytes, [&] { wire::Writer{stamped_, UINT8_MAX}.put(payload); });

@@ -3,6 +3,7 @@
 #include "node/calls/pending_calls.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "node/limits.h"
@@ -11,14 +12,52 @@ namespace raft::node {
 
 namespace {
 
-std::uint64_t memoryOf(const std::string& command) { return command.size() + callOverheadBytes; }
+Result<std::string> resultOf(machine::ClientTable::Verdict verdict, std::string reply) {
+  using enum machine::ClientTable::Verdict;
+  switch (verdict) {
+    case New:
+    case Repeated: break;
+    case ReplyLost:
+      return unknown(
+          Error::Code::ReplyLost,
+          "The command with this RequestId was applied, but this member no longer has its reply.");
+    case Superseded:
+      return unknown(
+          Error::Code::RequestIdUsed,
+          "The client has sent a higher sequence number since. This call had no effect, but "
+          "an earlier one with this RequestId may have been applied.");
+    case OtherCommand:
+      return notDone(
+          Error::Code::RequestIdUsed,
+          "The client has used this sequence number for another command. Give each command a "
+          "higher one.");
+    case NoRoom:
+      return notDone(
+          Error::Code::Overloaded,
+          std::format("{} other clients have sent a RequestId within the last hour. Use fewer "
+                      "client IDs, each for many commands.",
+                      machine::maxClients));
+  }
+  return reply;
+}
 
 }  // namespace
 
-void PendingProposals::add(std::string command, Time deadline, Callback<std::string> done) {
-  bytes_ += memoryOf(command);
-  nextDeadline_ = std::min(nextDeadline_, deadline);
-  waiting_.push_back({std::move(command), deadline, std::move(done)});
+void PendingProposals::add(PendingProposal call) {
+  bytes_ += call.memory();
+  nextDeadline_ = std::min(nextDeadline_, call.deadline);
+  waiting_.push_back(std::move(call));
+}
+
+void PendingProposals::refuseWithId(const Reason& why) {
+  std::vector<Callback<std::string>> refused;
+  for (PendingProposal& call : waiting_) {
+    if (!call.id) continue;
+    bytes_ -= call.memory();
+    refused.push_back(std::exchange(call.done, nullptr));
+  }
+  std::erase_if(waiting_, [](const PendingProposal& call) { return !call.done; });
+  for (const auto& done : refused) done(notDone(why.code, why.text));
 }
 
 bool PendingProposals::canSend() const {
@@ -29,11 +68,12 @@ void PendingProposals::formBatch() {
   SentBatch batch{.sequence = ++lastSequence_, .bytes = 0, .calls = {}};
   batch.calls.reserve(std::min<std::uint64_t>(waiting_.size(), commandsPerEntry_));
   do {
-    batch.bytes += memoryOf(waiting_.front().command);
+    batch.bytes += waiting_.front().memory();
     batch.calls.push_back(std::move(waiting_.front()));
     waiting_.pop_front();
   } while (!waiting_.empty() && batch.calls.size() < commandsPerEntry_ &&
-           batch.bytes + memoryOf(waiting_.front().command) <= budgets_.batchBytes);
+           !waiting_.front().id == !batch.calls.front().id &&
+           batch.bytes + waiting_.front().memory() <= budgets_.batchBytes);
   bytesInFlight_ += batch.bytes;
   batches_.push_back(std::move(batch));
 }
@@ -50,8 +90,13 @@ void PendingProposals::send(ServerId origin, std::uint64_t incarnation, bool res
                                 .sequence = batches_[i].sequence,
                                 .after = i == 0 ? 0 : batches_[i - 1].sequence};
     batch.commands.reserve(batches_[i].calls.size());
-    for (const PendingProposal& call : batches_[i].calls) batch.commands.emplace_back(call.command);
-    submit(std::move(batch));
+    std::vector<RequestId> ids;
+    for (const PendingProposal& call : batches_[i].calls) {
+      batch.commands.emplace_back(call.command);
+      if (call.id) ids.push_back(*call.id);
+    }
+    ids.empty() ? submit(std::move(batch))
+                : submit(machine::ClientBatch{std::move(batch), std::move(ids)});
   }
 }
 
@@ -63,12 +108,14 @@ PendingProposals::SentBatch PendingProposals::takeFirst() {
   return batch;
 }
 
-void PendingProposals::onApplied(std::uint64_t sequence, std::vector<std::string>& replies) {
+void PendingProposals::onApplied(std::uint64_t sequence, std::vector<std::string>& replies,
+                                 std::span<const machine::ClientTable::Verdict> verdicts) {
   const bool isAwaited = !batches_.empty() && batches_.front().sequence == sequence;
   if (!isAwaited || batches_.front().calls.size() != replies.size()) return;
   const SentBatch batch = takeFirst();
   for (std::uint64_t i = 0; i < replies.size(); ++i) {
-    if (batch.calls[i].done) batch.calls[i].done(std::move(replies[i]));
+    const auto verdict = verdicts.empty() ? machine::ClientTable::Verdict::New : verdicts[i];
+    if (batch.calls[i].done) batch.calls[i].done(resultOf(verdict, std::move(replies[i])));
   }
 }
 
@@ -106,7 +153,7 @@ void PendingProposals::expire(Time now, const Reason& why) {
   const auto hasEnded = [](const PendingProposal& call) { return !call.done; };
   for (PendingProposal& call : waiting_) {
     collectExpired(call, unsent);
-    if (hasEnded(call)) bytes_ -= memoryOf(call.command);
+    if (hasEnded(call)) bytes_ -= call.memory();
   }
   std::erase_if(waiting_, hasEnded);
   for (SentBatch& batch : batches_) {

@@ -3,15 +3,29 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "machine/replicated.h"
+#include "node/limits.h"
 #include "node/node.h"
 #include "node/words.h"
 
 namespace raft::node {
+
+struct PendingProposal {
+  std::string command;
+  Time deadline;
+  Callback<std::string> done;          // null once it has run
+  std::unique_ptr<RequestId> id = {};  // null unless its client may send it again
+
+  std::uint64_t memory() const {
+    return command.size() + callOverheadBytes + (id ? id->client.size() : 0);
+  }
+};
 
 // Commands are forwarded in numbered batches. A batch is resent to each new leader until this
 // member applies it, which yields the replies. The sessions of machine::ReplicatedState drop
@@ -26,7 +40,9 @@ class PendingProposals {
                    std::uint64_t skipped = 0)
       : commandsPerEntry_(commandsPerEntry), budgets_(budgets), lastSequence_(skipped) {}
 
-  void add(std::string command, Time deadline, Callback<std::string> done);
+  void add(PendingProposal call);
+  // Fails those with an ID that were never sent.
+  void refuseWithId(const Reason& why);
   // The memory of all pending commands, which maxWaitingBytes bounds.
   std::uint64_t bytes() const { return bytes_; }
   bool empty() const { return waiting_.empty() && batches_.empty(); }
@@ -37,7 +53,8 @@ class PendingProposals {
   // Whether send() has anything new to do.
   bool canSend() const;
   std::uint64_t lastSequence() const { return lastSequence_; }
-  void onApplied(std::uint64_t sequence, std::vector<std::string>& replies);
+  void onApplied(std::uint64_t sequence, std::vector<std::string>& replies,
+                 std::span<const machine::ClientTable::Verdict> verdicts);
   // A snapshot has replaced the entries of the batches up to this one.
   void onReplacedBySnapshot(std::uint64_t sequence);
   // Fails the sent batches, since the new session would not know them as duplicates.
@@ -48,11 +65,6 @@ class PendingProposals {
   void assertInvariants() const;
 
  private:
-  struct PendingProposal {
-    std::string command;
-    Time deadline;
-    Callback<std::string> done;  // null once it has run
-  };
   struct SentBatch {
     std::uint64_t sequence;
     std::uint64_t bytes;

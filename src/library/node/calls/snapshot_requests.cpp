@@ -16,10 +16,6 @@ void SnapshotRequests::complete(Index durable) {
   endIf([&](const SnapshotRequest& each) { return each.index <= durable; }, durable);
 }
 
-void SnapshotRequests::completeAll(Index durable) {
-  endIf([](const SnapshotRequest&) { return true; }, durable);
-}
-
 void SnapshotRequests::fail(const wal::Error& error) {
   endIf([](const SnapshotRequest&) { return true; },
         notDone(codeOf(error), "The snapshot was not saved. " + error.message));

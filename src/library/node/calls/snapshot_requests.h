@@ -17,8 +17,6 @@ class SnapshotRequests {
 
   // `durable` is the snapshot that a start would load.
   void complete(Index durable);
-  // No later snapshot than this one is coming.
-  void completeAll(Index durable);
   void fail(const wal::Error& error);
   void expire(Time now, const Reason& why);
   Time nextDeadline() const;

@@ -40,12 +40,11 @@ TEST(ObsoleteFiles, AreOnlyOursThatNobodyNeeds) {
                                          "snapshot-0000000005", "snapshot-0000000006.copy",
                                          "snapshot-0000000007"};
   for (const std::string& name : staying) folder.put(name, "");
-  for (const char* name :
-       {"retired-0000000003", "retired-0000000005", "snapshot-0000000006",
-        "snapshot-0000000007.saved.tmp", "snapshot-0000000008", "store-copy.tmp"})
+  for (const char* name : {"retired-0000000003", "retired-0000000005", "snapshot-0000000006",
+                           "snapshot-0000000007.saved.tmp", "snapshot-0000000008"})
     folder.put(name, "");
   ASSERT_TRUE(removeObsolete(folder, {}));
-  EXPECT_EQ(folder.files().size(), 11U);
+  EXPECT_EQ(folder.files().size(), 10U);
   ASSERT_TRUE(removeObsolete(folder, {.firstRetired = 4,
                                       .uselessSegments = {5},
                                       .firstSnapshot = 7,

@@ -44,10 +44,8 @@ constexpr auto rows = std::to_array<FileRules>({
      "the members of the old clusters, which this one stops unless they had a quorum",
      "at a recovery or restore that retires them, or when a peer connects that has the list",
      "if that recovery fails"},
-    {StoreCopy, "store-copy-NUMBER", AtStart, false, "a backup of what the store had before",
-     "before a store that may have other data is used, unless the directory has 16, or 8 if that "
-     "store may be empty",
-     "when you delete it"},
+    {Replies, "replies", ByWriter, true, "the last reply of each client, for retries after a start",
+     "when a class on disk applies a command with a `RequestId`", "never, but it is rewritten"},
     {Unconfirmed, "unconfirmed", OnRemoval, true,
      "marks a fetched state that no digest has confirmed", "with a fetched snapshot",
      "when digests agree, or the class has none"},
@@ -68,26 +66,17 @@ constexpr auto rows = std::to_array<FileRules>({
     {Initial, "initial-VERSION-HASH", ByWriter, true, "identifies the initial state",
      "at the first start of each version of a class in memory", "when you delete it"},
     {StoreFailed, "store-syncing", ByWriter, true, "marks a store that may have lost writes",
-     "in a class with `sync`: when that fails, hangs or meets a stop, or `commit` or `load` "
-     "throws; a running `sync` has it as `.tmp`",
+     "when `sync` fails, hangs or meets a stop, or `commit` or `load` throws; a running `sync` has "
+     "it as `.tmp`",
      "after the next successful `sync`"},
     {StoreSpare, "store-spare", ByWriter, false, "lets a full disk record a failed `commit`",
-     "at a start of a class with `sync`", "when it becomes `store-syncing`"},
-    {StoreSeeded, "store-seeded", OnChange, true, "marks a log that began on a store with data",
-     "when a start applies the whole log to a store without a mark whose `hasData()` is true",
-     "if its class has no `sync`, and it starts with an empty store before its first entry"},
-    {StoreUncopied, "store-uncopied", OnChange, true, "marks a store whose copy is still due",
-     "when a new member without `hasData()` cannot copy its store", "before the first `load`"},
-    {StoreMarked, "store-marked", OnRemoval, true,
-     "shows that data without a mark does not come from a `load`",
-     "at a start without a snapshot; after each `sync`; after a `load` that has removed it, if "
-     "the store then has a mark",
-     "before each `load`"},
-    {StoreFirst, "store-first-NUMBER", OnChange, true, "identifies the store's first state",
-     "at a start with no snapshot and no mark. Not if `save` fails; not if it varies, in a "
-     "newcomer without `hasData()`; and with `sync`, not for an empty store or a cluster's first "
-     "state",
-     "when such a start accepts a store with other data, whose file replaces it"},
+     "at a start of a class on disk", "when it becomes `store-syncing`"},
+    {StoreLoading, "store-loading", OnChange, true,
+     "marks a store whose data comes from a `load`, whatever its mark says", "before each `load`",
+     "after the `sync` that follows it"},
+    {StoreFirst, "store-first-NUMBER", OnChange, true,
+     "identifies the data on which a log without a snapshot began", "only in releases up to 0.17.0",
+     "when you delete it, which is safe after a snapshot"},
 });
 
 std::string_view fixedPartOf(const FileRules& rules) {

@@ -17,7 +17,7 @@ enum class FileKind : std::uint8_t {
   Damaged,
   Addresses,
   Predecessors,
-  StoreCopy,
+  Replies,
   // Markers are empty, so they need no block of the disk.
   Unconfirmed,
   Moved,
@@ -28,9 +28,7 @@ enum class FileKind : std::uint8_t {
   Initial,
   StoreFailed,  // 0.16.0 made it before each sync, hence its name
   StoreSpare,
-  StoreSeeded,
-  StoreUncopied,
-  StoreMarked,
+  StoreLoading,
   StoreFirst,
 };
 

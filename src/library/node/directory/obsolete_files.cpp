@@ -19,10 +19,8 @@ const char* whyObsolete(std::string_view name, const NeededFiles& needed) {
       return "it is damaged, or an earlier snapshot and the log replace it";
     return *index < needed.firstSnapshot.value ? "a later snapshot replaces it" : nullptr;
   }
-  const bool isUnfinished =
-      name.ends_with(wal::unfinishedSuffix) &&
-      (name.starts_with("store-copy.") ||
-       wal::numberInName(wal::snapshotPrefix, name.substr(0, name.find('.'))));
+  const bool isUnfinished = name.ends_with(wal::unfinishedSuffix) &&
+                            wal::numberInName(wal::snapshotPrefix, name.substr(0, name.find('.')));
   return isUnfinished && !needed.keepsUnfinished ? "nobody will finish it" : nullptr;
 }
 

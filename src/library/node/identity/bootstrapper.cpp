@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "node/limits.h"
-#include "node/state/first_state.h"
 
 namespace raft::node {
 
@@ -95,10 +94,8 @@ std::string Bootstrapper::tryToCreate() {
 // met. That holds through a short silence, such as a restart.
 void Bootstrapper::watchContacts() {
   const Contacts& contacts = links_.contacts();
-  const bool bringsData = hasOnlyFirstState(roster_, server_.log);
   const bool isEmptyFounder =
-      bringsData || (roster_.founders > 1 && server_.log.lastIndex() == Index{0} &&
-                     isFoundedByAddresses(roster_));
+      roster_.founders > 1 && server_.log.lastIndex() == Index{0} && isFoundedByAddresses(roster_);
   if (isEmptyFounder && contacts.hasMetOtherCluster())
     standNotBefore_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
   const bool hasWaited = contacts.hasTriedAll() && host_.now() >= standNotBefore_;
@@ -117,8 +114,6 @@ void Bootstrapper::watchContacts() {
     sentence += std::format(" To join it, start this member with an empty data directory and {}.",
                             settings_.names.bootstrap);
   }
-  if (bringsData && !sentence.empty())
-    sentence = "Founders that bring data must all have the same store. " + sentence;
   if (sentence.empty() && links_.isRejected() && !mustYieldId()) {
     sentence = std::format(
         "{}. One of the two belongs to a second cluster, bootstrapped with an empty directory. "
@@ -192,8 +187,7 @@ void Bootstrapper::watchOwnAddress() {
 // wiped peer cannot stop it. A founder that is alone may have elected itself before it heard.
 bool Bootstrapper::mustYieldId() const {
   return !links_.rejectionReason().empty() &&
-         (server_.log.lastIndex() == Index{0} || hasOnlyFirstState(roster_, server_.log) ||
-          hasAlwaysBeenAlone(roster_));
+         (server_.log.lastIndex() == Index{0} || hasAlwaysBeenAlone(roster_));
 }
 
 }  // namespace raft::node

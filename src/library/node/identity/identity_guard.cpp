@@ -61,19 +61,13 @@ void IdentityGuard::closeIfContradicted(const Effects& effects) {
   if (stranger && stranger == node_.server.leader() && node_.isActive()) closeAsAheadOf(*stranger);
 }
 
-bool IdentityGuard::admits(LinkId link, const Envelope& envelope) {
+bool IdentityGuard::admits(const Envelope& envelope) {
   closeIfStale();
-  if (node_.server.log.lastIndex() == Index{0} && node_.isActive()) {
-    const std::string why = founders_.objectionTo(envelope);
-    if (!why.empty()) node_.close({Error::Code::SnapshotRefused, why});
-    if (!why.empty() || founders_.asksForSnapshot(link, envelope)) return false;
-  }
   if (!commits_.accepts(envelope.message) && node_.isActive()) closeAsAheadOf(envelope.from);
   return node_.isActive();
 }
 
 void IdentityGuard::beforeSend(const Envelope& envelope) {
-  founders_.tick();
   peers_.onSend(envelope);
   commits_.onSend(envelope);
 }

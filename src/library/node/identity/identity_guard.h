@@ -1,11 +1,10 @@
 // Decides whether this member may go on: it must not be removed, replaced, a stale or second copy,
-// ahead of its cluster, or founded on other data.
+// or ahead of its cluster.
 #pragma once
 #include <functional>
 #include <vector>
 
 #include "node/identity/bootstrapper.h"
-#include "node/identity/founder_check.h"
 #include "node/identity/history_check.h"
 #include "node/identity/identity.h"
 #include "node/identity/known_commits.h"
@@ -26,14 +25,12 @@ class IdentityGuard {
   // After a step with a message of a peer.
   void closeIfContradicted(const Effects& effects);
   // Whether the server may get that message.
-  bool admits(LinkId link, const Envelope& envelope);
+  bool admits(const Envelope& envelope);
   // Ignores packets that are about something else.
   template <class Kind>
   void receive([[maybe_unused]] ServerId from, [[maybe_unused]] const Kind& it) {
     if constexpr (requires { identity.receive(from, it); }) {
       closeIf(identity.receive(from, it));
-    } else if constexpr (std::same_as<Kind, FirstStore>) {
-      founders_.receive(from, it);
     } else if constexpr (std::same_as<Kind, FirstLogEnd>) {
       peers_.receive(from, it);
       history.receive(from, it);
@@ -49,7 +46,6 @@ class IdentityGuard {
   void onStep(const Effects& effects) { commits_.onStep(effects); }
   // Sends what a peer must know before that message.
   void beforeSend(const Envelope& envelope);
-  void tellFirstStore() { founders_.tick(); }
 
   // These also keep the member file, bound reads, and create the cluster.
   Identity identity;
@@ -65,8 +61,6 @@ class IdentityGuard {
   const std::vector<MemberRecord>& table_;
   KnownCommits commits_{node_.server, node_.links, node_.log};
   PeerHistories peers_;
-  FounderCheck founders_{node_.atStart, node_.applier.state().machine(), node_.roster, node_.links,
-                         node_.alarms};
 };
 
 }  // namespace raft::node

@@ -156,6 +156,13 @@ std::optional<VersionReport> Links::versionsOf(ServerId member) const {
   return found == links_.end() ? std::nullopt : found->second.versions;
 }
 
+std::optional<ServerId> Links::peerBefore(std::uint32_t protocol) const {
+  for (const auto& [peer, id] : sendLinks_) {
+    if (links_.at(id).handshake.hello().version < protocol) return peer;
+  }
+  return std::nullopt;
+}
+
 MachineVersion Links::versionToJoin() const {
   MachineVersion highest = 1;
   for (const auto& [id, link] : links_) {

@@ -70,6 +70,8 @@ class Links {
   // What this member, or a connected one, has announced. Nothing for all others.
   std::optional<VersionReport> versionsOf(ServerId member) const;
   VersionReport ownVersions() const;
+  // A connected member whose protocol is older than that, if any.
+  std::optional<ServerId> peerBefore(std::uint32_t protocol) const;
   // The version of the cluster that this member asks to join, as far as it has heard.
   MachineVersion versionToJoin() const;
   // The connected peers that ask to be admitted, and know the version in force. None while another

@@ -11,13 +11,10 @@
 #include "node/members/succession.h"
 #include "node/offline/rollback.h"
 #include "node/offline/salvage.h"
-#include "node/state/ambiguous_load.h"
 #include "node/state/resume.h"
 #include "node/state/snapshot_stream.h"
-#include "node/state/store_copy.h"
 #include "node/state/store_files.h"
 #include "node/words.h"
-#include "raft/evicted.h"
 #include "raft/random.h"
 #include "wal/format.h"
 #include "wal/generations.h"
@@ -40,14 +37,6 @@ Roster singleMemberRoster(const Roster& before, MachineVersion version, std::uin
           .members = {self},
           .hasRaise = version != MachineVersion{1},
           .version = version};
-}
-
-bool hasCommands(const Log& log) {
-  return std::ranges::any_of(log.from(log.baseIndex() + 1), [](const Entry& entry) {
-    if (isEvicted(entry)) return true;  // only commands make a log that long
-    return entry.type == EntryType::Command &&
-           machine::holds<machine::CommandBatch>(entry.command.bytes());
-  });
 }
 
 // Enough for a member file, a bare header or an empty log.
@@ -90,19 +79,16 @@ wal::Result<> commitSurvivor(wal::Folder& folder, Survivor& survivor, const Mark
 }
 
 wal::Result<> saveSurvivor(wal::Folder& folder, Survivor& survivor, const Mark& mark) {
-  const auto save = [&](SnapshotSink& sink) { survivor.state.save(sink); };
-  const bool mayBeStub = survivor.state.mayBeStub && hasCommands(survivor.log.state().log) &&
-                         !survivor.state.machine().keepsState();
+  machine::ReplicatedState& state = survivor.state;
+  std::string copy;
+  const auto save = [&](SnapshotSink& sink) { state.save(sink); };
   const auto saved = survivor.needsNoCopy
-                         ? syncStore(folder, survivor.state, mark, Settings().blockBytes)
+                         ? syncStore(folder, state, mark, Settings().blockBytes)
                          : saveSnapshot(folder, mark.index, Settings().blockBytes, save,
-                                        mayBeStub ? IfEmpty::Discard : IfEmpty::Save);
+                                        state.machine().comparesSaves() ? &copy : nullptr);
   if (!saved) return std::unexpected(saved.error());
-  if (*saved != 0) return {};
-  return std::unexpected(wal::Error(
-      wal::Error::Code::Refused,
-      "The state machine's save() gives no bytes, so a recovery would lose its commands. "
-      "Implement save(), or bootstrap a new cluster if the state is empty."));
+  if (!copy.empty()) state.tryLoad(copy);
+  return {};
 }
 
 // The first segment of the retired log from which the last checkpoint has copied its entries.
@@ -196,14 +182,19 @@ wal::Result<std::optional<RosterFile>> memberWithoutData(wal::Folder& folder,
       std::format("{}{}.", refusal, file ? ", or start its member " + options.withoutRestore : ""));
 }
 
-// A restore is an order to replace the store, so other data is copied, and not refused.
-wal::Result<> guardRestore(wal::Folder& folder, const machine::Machine& machine,
-                           const Restore& restore) {
-  if (!machine.keepsState() || (machine.storedMark() == Mark() && machine.hasData() == false))
-    return {};
-  const auto save = [&](SnapshotSink& sink) { machine::saveAlone(machine, sink); };
-  if (savesExactly(save, restore.backup).value_or(false)) return {};  // loadBackup() reports damage
-  return copyStore(folder, machine, restore.onUncopied);
+// Only an earlier try of this restore may have filled the store.
+wal::Result<> claimStore(wal::Folder& folder, const Roster& roster,
+                         const machine::Machine& machine) {
+  const wal::Result<Directory> directory = Directory::list(folder);
+  if (!directory) return std::unexpected(directory.error());
+  const Mark mark = machine.storedMark();
+  const bool isOwn =
+      mark.directory == markOf(roster, 0, 0).directory || directory->has(FileKind::StoreLoading);
+  if (isOwn || (mark == Mark() && !machine.hasData())) return recordLoad(folder, machine);
+  return std::unexpected(wal::Error(wal::Error::Code::Refused,
+                                    std::format("{}: the state machine's store has data, which the "
+                                                "backup would overwrite. Move the store away.",
+                                                folder.pathOf(""))));
 }
 
 wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore, Rollback& rollback) {
@@ -212,24 +203,15 @@ wal::Result<> loadBackup(machine::Machine& machine, const Restore& restore, Roll
         wal::Error(wal::Error::Code::TooNew,
                    needsVersion(restore.backupPath, restore.version, machine.knownVersion())));
   }
-  const auto load = [&](SnapshotSource& source) {
+  const wal::Result<bool> isLoaded = loadBlocks(restore.backup, [&](SnapshotSource& source) {
     machine.version = source.version = restore.version;
     return machine.load(source);
-  };
-  const LoadCalls calls{[&](SnapshotSink& sink) { machine.save(sink); }, load,
-                        [&] { machine.dropState(); }};
-  wal::Result<bool> hasWorked = true;
-  wal::Result<bool> isLoaded = loadBlocks(restore.backup, [&](SnapshotSource& source) {
-    if (!load(source)) return false;
-    if (machine.keepsState()) rollback.dismiss();  // the store may be outside the folder
-    hasWorked =
-        machine.keepsState() ? !source.isAmbiguous : hasLoadWorked(source, restore.backup, calls);
-    return true;
   });
-  if (!hasWorked) isLoaded = hasWorked;
+  if (!isLoaded && isLoaded.error().code == wal::Error::Code::Refused)
+    return std::unexpected(isLoaded.error());
   if (!isLoaded)
     return std::unexpected(isLoaded.error().followedBy("Use another copy of the backup."));
-  if (!*hasWorked) return std::unexpected(doubtfulLoad());
+  if (*isLoaded && machine.keepsState()) rollback.dismiss();  // the store may be outside the folder
   if (*isLoaded) return {};
   return std::unexpected(wal::Error(
       wal::Error::Code::Refused,
@@ -267,7 +249,7 @@ wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, const GetMachine& g
     return std::unexpected(marked.error());
   }
   machine::Machine& machine = getMachine();
-  if (const wal::Result<> allowed = guardRestore(folder, machine, restore); !allowed)
+  if (const wal::Result<> allowed = claimStore(folder, roster, machine); !allowed)
     return std::unexpected(allowed.error());
   if (const wal::Result<> loaded = loadBackup(machine, restore, **rollback); !loaded)
     return std::unexpected(loaded.error());

@@ -11,7 +11,6 @@
 
 #include "machine/replicated.h"
 #include "node/members/stored.h"
-#include "node/state/store_copy.h"
 #include "wal/snapshot_file.h"
 
 namespace raft::node {
@@ -20,16 +19,15 @@ struct Survivor {
   Roster roster;
   std::unique_ptr<wal::Folder> logFolder;  // may be null
   wal::Log log;
-  machine::ReplicatedState state;              // after `last`, committed or not
-  Index last = log.state().log.lastIndex();    // the entries after it are given up
-  std::optional<wal::Error> damage = {};       // why the log may lack entries
-  bool needsNoCopy = state.machine().syncs();  // the new snapshot is a bare header
-  bool needsCommit = false;                    // the machine has changes that its store lacks
-  std::uint64_t copyBytes = 0;   // about the size of a copy of the store after that commit
-  std::string whyUncopied = {};  // see copyStore()
+  machine::ReplicatedState state;                   // after `last`, committed or not
+  Index last = log.state().log.lastIndex();         // the entries after it are given up
+  std::optional<wal::Error> damage = {};            // why the log may lack entries
+  bool needsNoCopy = state.machine().keepsState();  // the new snapshot is a bare header
+  bool needsCommit = false;                         // the machine has changes that its store lacks
+  std::uint64_t copyBytes = 0;  // about the size of a copy of the store after that commit
 };
 
-// Changes nothing in the folder, but for the copy of copyStore(). Refuses damage, a member without
+// Changes nothing in the folder, but for the record of a load. Refuses damage, a member without
 // entries, and entries that only a later program can apply. It needs no member file.
 // `machine` must be new, and outlive the result. Unless `stopBefore` is 0, it applies only the
 // entries before that one, and accepts a log that lacks the others. A snapshot or a store needs
@@ -57,8 +55,7 @@ struct Restore {
   // The identity is a secret. The cluster's id is none, and tells of `seed`.
   std::uint64_t identitySeed = seed;
   std::uint32_t backupHash = 0;  // for backupHashOf()
-  OnUncopied onUncopied = [](const std::string&) {};
-  std::uint64_t retires = 0;  // the id of a cluster (members/succession.h), or 0
+  std::uint64_t retires = 0;     // the id of a cluster (members/succession.h), or 0
 };
 
 // Makes a new machine, once the folder is known to be empty: that may create its files there.

@@ -207,7 +207,11 @@ using Commits = std::vector<std::pair<std::string, Mark>>;
 
 struct KeptText : Text {
   Commits* commits = nullptr;
-  void load(std::string_view bytes) { commits->emplace_back(all = bytes, Mark()); }
+  void load(SnapshotSource& source) {
+    commits->emplace_back(all = source.read(source.left()), Mark());
+  }
+  bool hasData() const { return !all.empty(); }
+  void sync(const Mark&) { commits->erase(commits->begin(), commits->end() - 1); }
   Mark storedMark() const { return commits->back().second; }
   void commit(const Mark& mark) { commits->emplace_back(all, mark); }
 };
@@ -287,15 +291,26 @@ TEST(Recovery, AStoreGetsEachCommandOnceDespiteACrashAtAnyPoint) {
   });
 }
 
-TEST(Restore, AStoreIsReplacedDespiteACrashAtAnyPoint) {
-  const auto prepare = [](MemoryFolder&) { return Commits{{"old", markOf(oldRoster(), 4, 3)}}; };
+TEST(Restore, AStoreIsFilledDespiteACrashAtAnyPoint) {
+  const auto prepare = [](MemoryFolder&) { return Commits(1); };
   crashAtEachStep(prepare, restoreWith, [](MemoryFolder& folder, Commits& commits) {
-    if (const std::string text = startWith(folder, commits); text != "0123") {
-      EXPECT_THAT(text, testing::AnyOf(HasSubstr("restore() again"), HasSubstr("another data")));
+    const bool hasBegun = folder.files().contains(wal::memberFileName);
+    if (const std::string text = hasBegun ? startWith(folder, commits) : ""; text != "0123") {
+      EXPECT_TRUE(!hasBegun || text.contains("restore() again")) << text;
       ASSERT_TRUE(restoreWith(folder, commits));
     }
     EXPECT_EQ(startWith(folder, commits), "0123");
   });
+}
+
+TEST(Restore, OverwritesNoStoreWithData) {
+  for (const Commits& before :
+       {Commits{{"old", Mark()}}, Commits{{"old", markOf(oldRoster(), 4, 3)}}}) {
+    MemoryFolder folder;
+    Commits commits = before;
+    EXPECT_FALSE(restoreWith(folder, commits));
+    EXPECT_TRUE(commits == before && folder.files().empty());
+  }
 }
 
 // The member was killed at some point while its log took up a fetched snapshot.

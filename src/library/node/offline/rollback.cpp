@@ -4,7 +4,6 @@
 #include <tuple>
 #include <utility>
 
-#include "node/directory/file_kinds.h"
 #include "wal/format.h"
 #include "wal/member_file.h"
 
@@ -60,8 +59,6 @@ bool Rollback::removeNewFiles(std::string_view prefix) {
   if (!names) return false;
   for (const std::string& name : *names) {
     if (name == wal::memberFileName || std::ranges::count(names_, name) != 0) continue;
-    // A load may fail after it has replaced the store.
-    if (rulesOf(name) == &rulesOf(FileKind::StoreCopy)) continue;
     if ((prefix.empty() || wal::numberInName(prefix, name)) && !folder_.remove(name)) return false;
   }
   return folder_.sync().has_value();

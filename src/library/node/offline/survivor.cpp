@@ -7,7 +7,6 @@
 #include "node/offline/salvage.h"
 #include "node/state/resume.h"
 #include "node/state/snapshot_stream.h"
-#include "node/state/store_copy.h"
 #include "node/state/store_files.h"
 #include "wal/format.h"
 
@@ -69,10 +68,7 @@ wal::Result<> chooseLastEntry(const wal::Folder& folder, Survivor& survivor, con
   };
   if (survivor.last < log.baseIndex()) return refusal("its snapshot", log.baseIndex(), "");
   if (survivor.last >= stored) return {};
-  return refusal("the state machine's store", stored,
-                 survivor.state.machine().syncs()
-                     ? " Restore a backup instead."
-                     : " Move the store away, so that the snapshot and the log build a new one.");
+  return refusal("the state machine's store", stored, " Restore a backup instead.");
 }
 
 // Takes the store as it is. The other files give the time and the version, as far as they reach.
@@ -105,13 +101,10 @@ std::uint64_t sizeOfSave(const machine::ReplicatedState& state) {
 wal::Result<> applyEntries(const Directory& directory, Survivor& survivor, const Log& log) {
   wal::Folder& folder = directory.folder();
   const Mark stored = survivor.state.storedMark();
-  const Occasion recovery{
-      .onUncopied = [&](const std::string& why) { survivor.whyUncopied = why; }};
   const wal::Result<Resumed> resumed =
-      resume(directory, survivor.roster, log, survivor.log.index(), survivor.state, recovery);
+      resume(directory, survivor.roster, log, survivor.log.index(), survivor.state, {});
   if (!resumed) return std::unexpected(resumed.error());
-  if (survivor.state.isDoubtful) return std::unexpected(doubtfulLoad());
-  const bool isKept = stored == resumed->applied && !resumed->isRewritten;
+  const bool isKept = stored == resumed->applied && !resumed->isLoaded;
   survivor.needsCommit =
       survivor.state.machine().keepsState() && (!isKept || stored.index != survivor.last);
   const bool needsRoom = survivor.needsCommit && !survivor.needsNoCopy;

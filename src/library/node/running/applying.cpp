@@ -50,13 +50,12 @@ Time RunningNode::applyingDueAt() const {
 Applier::Callbacks RunningNode::applierCallbacks() {
   return {.applied = std::bind_front(&RunningNode::onApplied, this),
           .loaded = [this] { onSnapshotLoaded(); },
-          .loadFailed = [this](const Error& error) { close(withRemedy(error, settings_.names)); },
+          .failed = [this](const Error& error) { close(withRemedy(error, settings_.names)); },
           .saveFailed =
               [this](const wal::Error& error) {
                 calls_.snapshots.fail(error);
                 storage_.onSaveFailed(error);
-              },
-          .discarded = [this] { calls_.snapshots.completeAll(log_.durableSnapshot()); }};
+              }};
 }
 
 void RunningNode::onSnapshotLoaded() {

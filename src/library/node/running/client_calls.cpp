@@ -6,7 +6,6 @@
 #include "node/calls/versions.h"
 #include "node/limits.h"
 #include "node/running/running_node.h"
-#include "node/state/snapshot_stream.h"
 
 namespace raft::node {
 
@@ -30,22 +29,39 @@ Callback<ServerId> withoutId(Callback<> done) {
 // Why this member takes no command or read of a client now.
 std::optional<Reason> RunningNode::whyNotServing() const {
   if (phase_ != Phase::Running) return reporter_.whyStopped();
-  if (detector_.hasDiverged()) return reporter_.whyDiverged();
+  if (detector_.hasDiverged() || detector_.isSplit()) return reporter_.whyDiverged();
   const Reason& why = guard_.bootstrapper.whyNotServing();
   return why.text.empty() ? std::nullopt : std::optional(why);
 }
 
 void RunningNode::propose(std::string command, Time deadline, Callback<std::string> done) {
-  if (const std::optional<Reason> why = whyNotServing()) return done(refuse(*why));
-  if (command.size() > maxCommandBytes) {
+  addProposal({std::move(command), deadline, std::move(done)});
+}
+
+void RunningNode::proposeOnce(RequestId id, std::string command, Time deadline,
+                              Callback<std::string> done) {
+  if (id.client.empty() || id.client.size() > machine::maxClientIdBytes) {
     return done(
-        notDone(Error::Code::TooLarge, std::format("The command has {} bytes, and the limit is {}.",
-                                                   command.size(), maxCommandBytes)));
+        notDone(Error::Code::BadOption,
+                std::format("The client of a RequestId has 1 to {} bytes, and this one has {}.",
+                            machine::maxClientIdBytes, id.client.size())));
   }
-  if (!log_.problem().empty()) return done(refuse(reporter_.whyNotWriting()));
-  if (calls_.proposals.bytes() + command.size() > host_.budgets().waitingBytes)
-    return done(overloaded());
-  calls_.proposals.add(std::move(command), deadline, std::move(done));
+  addProposal(
+      {std::move(command), deadline, std::move(done), std::make_unique<RequestId>(std::move(id))});
+}
+
+void RunningNode::addProposal(PendingProposal call) {
+  const std::uint64_t size = call.command.size();
+  if (const std::optional<Reason> why = whyNotServing()) return call.done(refuse(*why));
+  if (size > maxCommandBytes) {
+    return call.done(notDone(
+        Error::Code::TooLarge,
+        std::format("The command has {} bytes, and the limit is {}.", size, maxCommandBytes)));
+  }
+  if (!log_.problem().empty()) return call.done(refuse(reporter_.whyNotWriting()));
+  if (calls_.proposals.bytes() + call.memory() > host_.budgets().waitingBytes + callOverheadBytes)
+    return call.done(overloaded());
+  calls_.proposals.add(std::move(call));
 }
 
 void RunningNode::read(Time deadline, Callback<> done) {
@@ -59,13 +75,8 @@ void RunningNode::readLocal(const ReadBounds& bounds, Time deadline, Callback<> 
   calls_.localReads.add(bounds, deadline, std::move(done));
 }
 
-// A doubtful state must not replace a good backup, either.
 void RunningNode::readForBackup(Time deadline, Callback<> done) {
-  addRead(deadline, [this, done = std::move(done)](Result<> ready) {
-    if (ready && applier_.state().isDoubtful)
-      ready = notDone(Error::Code::SnapshotRefused, doubtfulLoad().message);
-    done(std::move(ready));
-  });
+  addRead(deadline, std::move(done));
 }
 
 void RunningNode::addRead(Time deadline, Callback<> done) {
@@ -142,6 +153,12 @@ void RunningNode::forwardCalls() {
   if (resend) retryMembershipAt_ = retryRaiseAt_ = {};
   proposeRaise();
   calls_.times.send(host_.now(), forwarder_);
+  if (const std::optional<ServerId> older = links_.peerBefore(firstProtocolWithClients)) {
+    calls_.proposals.refuseWithId(
+        {Error::Code::NeedsUpgrade,
+         std::format("Member {} cannot apply a command with a RequestId. Upgrade it first.",
+                     *older)});
+  }
   calls_.proposals.send(server_.id, roster_.starts, resend,
                         [this](const machine::Payload& batch) { forwarder_.submit(batch); });
   const std::optional<std::uint64_t> requestId = calls_.reads.nextRequestId(resend);

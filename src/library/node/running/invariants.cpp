@@ -14,7 +14,7 @@ void PendingProposals::assertInvariants() const {
     std::uint64_t bytes = 0;
     for (const PendingProposal& call : calls) {
       RAFT_ASSERT(!call.done || nextDeadline_ <= call.deadline, "no command expires late");
-      bytes += call.command.size() + callOverheadBytes;
+      bytes += call.memory();
     }
     return bytes;
   };
@@ -120,8 +120,9 @@ void Applier::assertInvariants(const Server& server) const {
 void SnapshotTransfers::assertInvariants() const {
   RAFT_ASSERT(pendingReads_ <= host_.budgets().pendingBlockReads, "block reads keep their budget");
   if (!fetch_) return;
-  RAFT_ASSERT(fetch_->written <= fetch_->received && fetch_->received <= fetch_->written + window_,
-              "a fetch keeps its window");
+  RAFT_ASSERT(
+      fetch_->written <= fetch_->received && fetch_->received <= fetch_->written + maxWindow_,
+      "a fetch keeps its window");
   RAFT_ASSERT(fetch_->index == neededIndex_, "a member fetches the snapshot that it needs");
 }
 

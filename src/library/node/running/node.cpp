@@ -158,7 +158,10 @@ void RunningNode::dispatchEffects() {
   storage_.onStep();
 }
 
+// The first entry would mean nothing to a member without the seed. It soon gets a snapshot.
 void RunningNode::send(const Envelope& envelope) {
+  const auto* append = std::get_if<AppendEntries::Request>(&envelope.message);
+  if (applier_.restsOnSeed() && append != nullptr && append->prevLogIndex == Index{0}) return;
   guard_.beforeSend(envelope);
   if (links_.to(envelope.to) == 0 || !storage_.window.hold(envelope))
     elections_.liveness.send(envelope);
@@ -175,11 +178,12 @@ void RunningNode::onApplied(Index index, const machine::ReplicatedState::Applied
   RAFT_ASSERT(index <= server_.commitIndex, "only committed entries are applied");
   clock_.onApplied();
   if (applied.effect == Effect::Commands) {
-    detector_.onCommandsApplied(replies);
+    detector_.onCommandsApplied(applied, replies);
     const auto [origin, incarnation, sequence] = applied.batch;
     if (origin != server_.id) return;
     if (isBeyondOwnBatches(applied.batch)) return beginSessionAfter(incarnation);
-    if (incarnation == roster_.starts) calls_.proposals.onApplied(sequence, replies);
+    if (incarnation == roster_.starts)
+      calls_.proposals.onApplied(sequence, replies, applied.verdicts);
   } else if (applied.effect == Effect::Members) {
     onTableChanged();
   } else if (applied.effect == Effect::Unreadable) {
@@ -288,7 +292,6 @@ void RunningNode::tick() {
   storage_.compact(clock_.now(), clock_.runningTime());
   reconcileMembers();
   detector_.followConnections();
-  guard_.tellFirstStore();
   if (!server_.isLeader()) return;
   const bool needsEntry =
       applier_.awaitsEntry() && applier_.lastApplied() == server_.log.lastIndex();

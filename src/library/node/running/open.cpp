@@ -11,7 +11,6 @@
 #include "node/running/running_node.h"
 #include "node/state/first_state.h"
 #include "node/state/resume.h"
-#include "node/state/store_copy.h"
 #include "node/state/store_files.h"
 #include "node/words.h"
 #include "raft/random.h"
@@ -109,22 +108,16 @@ Result<Recovered> recover(const Settings& settings, std::uint64_t seed, wal::Fol
                    std::move(*predecessors)};
 }
 
-OnUncopied warningAt(Host& host) {
-  return [&host](const std::string& why) { host.report(event::StoreNotCopied{why}); };
-}
-
 Result<> resumeStore(const Settings& settings, Host& host, Recovered& it) {
   const Persistent& stored = it.log.state();
-  const bool isNewFounder = it.roster.founders != 0 && stored.currentTerm == Term{0};
+  const bool isLoneFounder = it.roster.founders == 1 && stored.currentTerm == Term{0};
   const auto resumed = resume(it.directory, it.roster, stored.log, it.log.index(), it.state,
-                              {&settings, isNewFounder, host.diskUsage(), warningAt(host)});
+                              {settings.names, isLoneFounder, host.diskUsage()});
   if (!resumed) {
     const Error error{.message = resumed.error().message, .code = codeOf(resumed.error())};
     return notDone(error.code, withRemedy(error, settings.names).text);
   }
   it.resumed = *resumed;
-  if (resumed->isFirstState && it.roster.founders > 1 && it.state.storedMark() == Mark())
-    it.roster.cluster = clusterWithData(settings, it.state);
   return {};
 }
 
@@ -195,19 +188,9 @@ wal::Result<> persistStart(Recovered& recovered, Host& host, std::uint64_t sessi
 }
 
 // Requires that the member file is durable.
-wal::Result<> beginStore(const Settings& settings, Host& host, Recovered& it) {
+wal::Result<> beginStore(const Settings& settings, Recovered& it) {
   if (!it.state.machine().keepsState()) return {};
-  if (wal::Result<> ready = prepareForFailedSync(it.directory, it.state.machine()); !ready)
-    return ready;
-  if (!it.log.state().snapshot.exists()) {
-    wal::Result<> adopted =
-        adoptStore(it.directory, it.state, it.resumed.isFirstState, warningAt(host));
-    if (!adopted) return adopted;
-  }
-  const wal::Result<Directory> now = Directory::list(it.directory.folder());  // with new copies
-  if (!now) return std::unexpected(now.error());
-  for (const std::string& name : now->namesOf(FileKind::StoreCopy))
-    host.report(event::StoreCopied{now->folder().pathOf(name)});
+  if (wal::Result<> ready = prepareForFailedSync(it.directory); !ready) return ready;
   if (it.resumed.isFirstState) {
     const auto saved = saveFirstState(it.directory, settings, it.roster, it.log, it.state);
     if (!saved) return std::unexpected(saved.error());
@@ -231,8 +214,7 @@ Result<std::unique_ptr<Node>> Node::open(const Settings& settings, std::uint64_t
   Lease::recordPromises(settings, recovered->roster);
   wal::Result<> begun =
       persistStart(*recovered, host, nextSession(*recovered, host.wallTime(), seed));
-  if (begun)
-    recordIfThrows(folder, machine, [&] { begun = beginStore(settings, host, *recovered); });
+  if (begun) recordIfThrows(folder, machine, [&] { begun = beginStore(settings, *recovered); });
   if (!begun) return notDone(codeOf(begun.error()), begun.error().message);
   return std::make_unique<RunningNode>(settings, seed, host, folder, std::move(*recovered));
 }

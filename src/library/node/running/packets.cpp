@@ -32,7 +32,7 @@ void RunningNode::received(LinkId link, std::string_view bytes) {
   }
 }
 
-// Takes what a peer tells of its clock, disk, store, lease and status, and ignores other packets.
+// Takes what a peer tells of its clock, disk, lease and status, and ignores other packets.
 template <class Kind>
 void RunningNode::handleReport([[maybe_unused]] LinkId link, [[maybe_unused]] ServerId from,
                                const Kind& it) {
@@ -55,10 +55,6 @@ void RunningNode::handleReport([[maybe_unused]] LinkId link, [[maybe_unused]] Se
     elections_.lease.receive(from, it);
   } else if constexpr (std::same_as<Kind, HealthReport>) {
     health_.onReport(link, from, it);
-  } else if constexpr (std::same_as<Kind, FirstStore>) {
-    // The peer asks at each heartbeat. A stop waits for a request, and a failed save must pause.
-    if (it.needsSnapshot && applier_.lastApplied() != Index{0} && applier_.saveProblem().empty())
-      applier_.requestSnapshot(1);
   }
 }
 
@@ -109,7 +105,7 @@ bool RunningNode::handlePacket(LinkId link, ServerId from, const Packet& packet)
 bool RunningNode::handleRpc(LinkId link, ServerId from, const Rpc& rpc) {
   Decoded<Envelope> envelope = decodeEnvelope(rpc.envelope);
   if (!envelope || envelope->from != from) return false;
-  if (!guard_.admits(link, *envelope) || !elections_.mayReceive(*envelope)) return true;
+  if (!guard_.admits(*envelope) || !elections_.mayReceive(*envelope)) return true;
   if (const auto* install = std::get_if<InstallSnapshot::Request>(&envelope->message)) {
     if (install->offset != 0 || !install->done || !install->data.bytes().empty()) return false;
     if (storage_.mustFetch(*install)) {

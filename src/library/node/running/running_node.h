@@ -78,6 +78,8 @@ class RunningNode final : public Node {
 
   // client_calls.cpp
   void propose(std::string command, Time deadline, Callback<std::string> done) override;
+  void proposeOnce(RequestId id, std::string command, Time deadline,
+                   Callback<std::string> done) override;
   void read(Time deadline, Callback<> done) override;
   void readForBackup(Time deadline, Callback<> done) override;
   void readLocal(const ReadBounds& bounds, Time deadline, Callback<> done) override;
@@ -149,6 +151,7 @@ class RunningNode final : public Node {
 
   // client_calls.cpp
   std::optional<Reason> whyNotServing() const;
+  void addProposal(PendingProposal call);
   void withdraw();
   void forwardCalls();
   bool canServeRead() const;

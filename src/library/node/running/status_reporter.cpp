@@ -16,8 +16,7 @@ namespace {
 // Nothing need be wrong yet.
 bool isWarning(const Alarm& alarm) {
   return alarm.code == Error::Code::CertificateExpiring ||
-         alarm.code == Error::Code::StateNotFresh || alarm.code == Error::Code::DiskNearlyFull ||
-         alarm.code == Error::Code::DiskSlow;
+         alarm.code == Error::Code::DiskNearlyFull || alarm.code == Error::Code::DiskSlow;
 }
 
 bool keepsEmptyMemberOut(const Alarm& alarm) {

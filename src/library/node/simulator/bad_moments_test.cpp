@@ -12,9 +12,9 @@ namespace {
 TEST(WaitingCommands, TheyFreeTheirBytesWhenTheyExpireSentOrUnsent) {
   const Budgets budgets;
   PendingProposals proposals(1, budgets);
-  proposals.add("sent", Time(), [](const Result<std::string>&) {});
+  proposals.add({"sent", Time(), [](const Result<std::string>&) {}});
   proposals.send(1, 1, false, [](const machine::Payload&) {});
-  proposals.add("unsent", Time(), [](const Result<std::string>&) {});
+  proposals.add({"unsent", Time(), [](const Result<std::string>&) {}});
   proposals.expire(Time(), {});
   EXPECT_EQ(proposals.bytes(), 0U);
 }

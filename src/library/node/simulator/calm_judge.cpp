@@ -80,8 +80,7 @@ void CalmJudge::checkLog(const SimulatedMember& member, const Effects& effects,
   if (!voter.longSince &&
       voter.appliedBytes > 2 * std::max(settings.snapshotAfterBytes, stateBytes_))
     voter.longSince = timeline_.now();
-  const bool syncs = member.keepsState && member.store.syncs;
-  const int timeouts = timeoutsUntilCompaction + (syncs ? timeoutsToKeepCopy : 0);
+  const int timeouts = timeoutsUntilCompaction + (member.keepsState ? timeoutsToKeepCopy : 0);
   const Duration wait = (timeouts * settings.electionTimeout) + (2 * patience_);
   if (voter.longSince && timeline_.now() > *voter.longSince + wait)
     fail(member, "does not compact its log");

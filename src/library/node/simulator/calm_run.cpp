@@ -64,7 +64,7 @@ class CalmRun {
       member.settings.snapshotAfterBytes +=
           50 * (((20 * member.jobTime) + (4 * member.syncTime)) / 1ms);
       // The disk has room for all that the member needs, but not for the log of several seconds.
-      // A history needs more, and so does the transfer of a store that syncs. Without a reserve, a
+      // A history needs more, and so does the transfer of a store. Without a reserve, a
       // member does not watch its disk. A leader does keep its log for a voter with slow syncs.
       if (swarm_.has("reserve") && !swarm_.has("history") && !swarm_.has("stores on disk") &&
           std::ranges::none_of(cluster_.members, isSlow))

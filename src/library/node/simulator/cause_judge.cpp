@@ -94,7 +94,7 @@ void CauseJudge::beforeStart(SimulatedMember& member) { look(member); }
 void CauseJudge::beforeTurn(const SimulatedMember& member) {
   const Given& given = look(member);
   const bool mayLoad = given.fetch || given.copy || member.store.hasFailedSync;
-  if (member.store.syncs && member.store.rewrites != 0 && !mayLoad)
+  if (member.store.rewrites != 0 && !mayLoad)
     timeline_.fail(member.name() + " rewrites its store, although no sync has failed");
 }
 
@@ -103,18 +103,7 @@ void CauseJudge::reported(const SimulatedMember& member, const Event& event) {
   given.fetch |= std::holds_alternative<event::SnapshotFetchStarted>(event);
   if (std::holds_alternative<event::SnapshotLoaded>(event)) given.loading = timeline_.now();
   const auto* alarm = std::get_if<event::AlarmRaised>(&event);
-  // A crash within a load leaves data without this member's mark.
-  const bool mayHaveOtherData =
-      !member.store.tellsOfData || cluster_.checks.firstState != 0 || member.store.loads != 0;
-  const bool isNeedless =
-      alarm != nullptr ? !hasCause(member, alarm->code)
-                       : std::holds_alternative<event::StoreCopied>(event) && !mayHaveOtherData;
-  const bool mayLackCopy =
-      member.store.failsToSaveEmpty || member.store.saveStamp != 0 || given.fullDisk;
-  if (std::holds_alternative<event::StoreNotCopied>(event) && !mayLackCopy &&
-      !member.folder.isPowerCut())
-    timeline_.fail(member.name() + " warns without cause: " + sentenceOf(event));
-  if (isNeedless && !member.folder.isPowerCut())
+  if (alarm != nullptr && !hasCause(member, alarm->code) && !member.folder.isPowerCut())
     timeline_.fail(member.name() + " reports without cause: " + sentenceOf(event));
 }
 

@@ -1,4 +1,4 @@
-// Judges needless harm: each alarm, failed call and copy of a store needs a cause that the run has
+// Judges needless harm: each alarm and failed call needs a cause that the run has
 // really given. It reads the causes from the simulated machines, except that of a lost reply.
 #pragma once
 #include <cstdint>

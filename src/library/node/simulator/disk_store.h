@@ -19,10 +19,7 @@ struct StoreFile {
   bool loadsAtOnce = false;
   bool savesMark = true;  // if not, such a load leaves data without a mark
   std::uint64_t loads = 0;
-  bool syncs = false;  // the machine's class has sync()
   bool hasSynced = false;
-  bool isSeeded = false;    // a new store has the first state
-  bool tellsOfData = true;  // the class has hasData()
   bool failsNextSync = false;
   bool syncsInCommits = false;  // as at a checkpoint, so a commit may be the sync that fails
   // A sync has failed. All commits but the first are in the page cache alone, and no later sync
@@ -30,9 +27,6 @@ struct StoreFile {
   bool isOnlyCached = false;
   bool hasFailedSync = false;
   std::uint64_t rewrites = 0;  // loads of what the store has itself saved, and still has
-  // For a class without hasData().
-  bool failsToSaveEmpty = false;  // save() reads a file that the first commit creates
-  std::uint64_t saveStamp = 0;    // unless it is 0, each save has the next one
   std::function<void(StoreCall)> onCall = [](StoreCall) {};
 
   void dropCache() {
@@ -46,7 +40,10 @@ class OnDisk : public Base {
   OnDisk(MachineVersion known, Contents& contents, const Store::ApplyObserver& observer,
          StoreFile& file)
       : Base(known, contents, observer), open_(contents), file_(file) {
+    const SaveStyle style = open_.style;
     open_ = file_.commits.back();
+    open_.style = style;
+    this->isOnDisk_ = true;
   }
 
   std::string apply(const Context& context, std::string_view command) {
@@ -55,19 +52,15 @@ class OnDisk : public Base {
     open_.lastVersion = context.version;
     return Base::apply(context, command);
   }
-  void onTimeSet(Duration from, Duration to)
-    requires machine::LearnsOfTimeSet<Base>
-  {
-    open_.isInTransaction = true;
-    Base::onTimeSet(from, to);
-  }
-  bool load(std::string_view bytes, MachineVersion version) {
+  bool load(SnapshotSource& source) {
+    const std::string all = readAll(source);
+    const std::string_view bytes = all;
     ++file_.loads;
     const std::string_view savedMark = bytes.substr(bytes.rfind(' ') + 1);
     if (!open_.mark.empty() && savedMark == open_.mark) ++file_.rewrites;
-    if (!static_cast<Store&>(*this).load(bytes, version)) return false;
+    if (!BasicStore::load(bytes, source.version)) return false;
     isWrittenAnew_ = true;
-    if (file_.loadsAtOnce) commit(file_.savesMark ? Mark::fromBytes(savedMark) : Mark());
+    if (file_.loadsAtOnce) write(file_.savesMark ? Mark::fromBytes(savedMark) : Mark());
     open_.isInTransaction = true;
     file_.onCall(StoreCall::Load);
     return true;
@@ -75,64 +68,35 @@ class OnDisk : public Base {
   Mark storedMark() const { return Mark::fromBytes(file_.commits.back().mark); }
   bool hasData() const { return open_.firstState != 0 || open_.commands != 0; }
   void commit(const Mark& mark) {
+    write(mark);
+    if (file_.syncsInCommits) failIfDue();
+  }
+  void sync(const Mark& mark) {
+    RAFT_ASSERT(mark == storedMark(), "a store is synced at its last commit");
+    file_.onCall(StoreCall::Sync);
+    failIfDue();
+    if (file_.isOnlyCached) return;
+    file_.commits.erase(file_.commits.begin(), file_.commits.end() - 1);
+    file_.hasSynced = true;
+  }
+
+ private:
+  void write(const Mark& mark) {
     open_.isInTransaction = false;
     if (std::exchange(isWrittenAnew_, false)) file_.isOnlyCached = false;
     open_.mark = mark.bytes();
     file_.commits.emplace_back(open_).isRotten = false;  // that bit has flipped in memory
     file_.onCall(StoreCall::Commit);
   }
+  void failIfDue() {
+    if (!std::exchange(file_.failsNextSync, false)) return;
+    file_.isOnlyCached = file_.hasFailedSync = true;
+    throw std::runtime_error("the disk has failed");
+  }
 
- protected:
-  StoreFile& file() const { return file_; }
-
- private:
   Contents& open_;
   StoreFile& file_;
   bool isWrittenAnew_ = false;
-};
-
-template <class Base>
-class WithoutHasData : public OnDisk<Base> {
- public:
-  using OnDisk<Base>::OnDisk;
-
-  bool hasData() const = delete;
-  void save(SnapshotSink& sink) const {
-    StoreFile& file = this->file();
-    if (file.failsToSaveEmpty && file.commits.back() == Contents())
-      throw std::runtime_error("the store has no file yet");
-    Contents stamped = this->contents();
-    if (file.saveStamp != 0) stamped.stamp = file.saveStamp++;
-    stamped.save(sink);
-  }
-};
-
-// `Base` is one of those two.
-template <class Base>
-class Syncing : public Base {
- public:
-  using Base::Base;
-
-  void commit(const Mark& mark) {
-    Base::commit(mark);
-    if (this->file().syncsInCommits) failIfDue();
-  }
-  void sync(const Mark& mark) {
-    RAFT_ASSERT(mark == this->storedMark(), "a store is synced at its last commit");
-    this->file().onCall(StoreCall::Sync);
-    failIfDue();
-    if (this->file().isOnlyCached) return;
-    std::vector<Contents>& commits = this->file().commits;
-    commits.erase(commits.begin(), commits.end() - 1);
-    this->file().hasSynced = true;
-  }
-
- private:
-  void failIfDue() {
-    if (!std::exchange(this->file().failsNextSync, false)) return;
-    this->file().isOnlyCached = this->file().hasFailedSync = true;
-    throw std::runtime_error("the disk has failed");
-  }
 };
 
 }  // namespace raft::node::simulator

@@ -35,7 +35,11 @@ class KeptState : public Members {
   void fetchWhileTheLogStalls() {
     member->crash(Crash::Kill);
     for (int i = 0; i < 5; ++i) ASSERT_TRUE(write(leader()));
-    ASSERT_TRUE(cluster.await(leader().snapshot(5s)));
+    for (SimulatedMember& each : cluster.members) {
+      if (&each == member) continue;
+      ASSERT_TRUE(read(each) && cluster.await(each.snapshot(5s)));
+      restart(each);  // drops the entries that it has kept for followers
+    }
     ASSERT_TRUE(member->start());
     ASSERT_TRUE(eventually([&] { return member->hasReported("Fetching"); }));
     member->stall(Worker::Log, 3s);
@@ -91,13 +95,12 @@ TEST_F(KeptState, ASnapshotRightAfterAStartIsOfTheMark) {
   cluster.isolate(*member, 2s);
   restart(*member);
   EXPECT_EQ(cluster.await(member->snapshot(1s)).value_or(0), applied);
-  member->store = {};
   restart(*member);
   expectToCatchUp();
 }
 
-TEST_F(KeptState, AStoreMayFallBackToEachCommitAcrossASnapshotAVersionAndASetTime) {
-  const Index snapshot = cluster.await(member->snapshot(5s)).value();
+TEST_F(KeptState, AStoreMayFallBackToEachCommitSinceItsSyncAcrossAVersionAndASetTime) {
+  ASSERT_TRUE(cluster.await(member->snapshot(5s)));
   for (SimulatedMember& each : cluster.members) {
     each.knownVersion = 2;
     each.wallOffset = 8h;
@@ -114,24 +117,13 @@ TEST_F(KeptState, AStoreMayFallBackToEachCommitAcrossASnapshotAVersionAndASetTim
     member->store = {.commits = {commit}};
     restart(*member);
     expectToCatchUp();
-    EXPECT_EQ(member->store.loads, Mark::fromBytes(commit.mark).index < snapshot ? 1U : 0U);
+    EXPECT_EQ(member->store.loads, 0U);
     EXPECT_EQ(member->contents.timeSets, 1U);
     EXPECT_EQ(member->contents.lastVersion, MachineVersion{2});
   }
 }
 
-TEST_F(KeptState, AForeignStoreIsReplacedByTheSnapshotOnce) {
-  ASSERT_TRUE(cluster.await(member->snapshot(5s)));
-  ASSERT_TRUE(write(*member));
-  member->store = leader().store;
-  member->store.commits.back().values[1] = "foreign";
-  restart(*member);
-  restart(*member);
-  EXPECT_EQ(member->store.loads, 1U);
-  expectToCatchUp();
-}
-
-TEST_F(KeptState, AForeignStoreIsRefusedWithoutASnapshot) {
+TEST_F(KeptState, AForeignStoreIsRefused) {
   member->crash(Crash::Kill);
   member->store = leader().store;
   expectRefusal("belongs to another data directory");
@@ -175,14 +167,34 @@ TEST_F(KeptState, AFetchedSnapshotWaitsForTheLogAndIsLoadedOnce) {
 }
 
 TEST_F(KeptState, AFetchedSnapshotWaitsUntilItsLoadIsRecorded) {
-  member->folder.keepFile(fileName(FileKind::StoreMarked));
   fetchWhileTheLogStalls();
+  member->stall(Worker::Machine, 4s);
+  timeline.run(3s);
+  member->folder.setCapacity(UINT64_MAX / 2, member->folder.files().size());
   ASSERT_TRUE(eventually([&] { return member->hasReported("Commands and reads wait"); }));
   ASSERT_TRUE(write(leader()));
   EXPECT_EQ(member->store.loads, 0U);
-  member->folder.keepFile("");
+  member->folder.setCapacity(UINT64_MAX);
   ASSERT_TRUE(eventually([&] { return member->store.loads == 1; }));
   expectToCatchUp();
+}
+
+TEST_F(KeptState, ARetryAfterAKillGetsTheFirstReply) {
+  const auto appendOnce = [&](SimulatedMember& at) {
+    const auto answer = std::make_shared<std::optional<Result<std::string>>>();
+    const ClientRequest append{ClientRequest::Kind::Append, 1, "once"};
+    at.callOnce({"me", 1}, append.command(0), 5s, [answer](auto reply) { *answer = reply; });
+    return cluster.await(answer).value_or("no reply");
+  };
+  for (SimulatedMember& each : cluster.members) each.isChecked = false;
+  EXPECT_EQ(appendOnce(*member), "once");
+  restart(*member);
+  EXPECT_EQ(appendOnce(*member), "once");
+  ASSERT_TRUE(cluster.await(member->snapshot(5s)));
+  member->crash(Crash::PowerCut);
+  ASSERT_TRUE(member->start());
+  EXPECT_EQ(appendOnce(*member), "once");
+  EXPECT_EQ(member->contents.values[1], "once");
 }
 
 TEST_F(KeptState, AStopEndsWhileAFetchedAndARequestedSnapshotWait) {

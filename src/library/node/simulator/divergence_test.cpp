@@ -182,17 +182,21 @@ TEST_F(Divergence, ANewMemberJudgesTheDigestsThatCameBeforeItsSnapshot) {
   EXPECT_EQ(newcomer.status().problemCode, Error::Code::Diverged);
 }
 
-TEST_F(Divergence, WithoutAMajorityAllReportItAndServe) {
+TEST_F(Divergence, WithoutAMajorityNobodyServesUntilTheStatesAgree) {
   for (SimulatedMember& member : cluster.members) member.contents.flaw = member.number();
   ASSERT_TRUE(write(leader()));
   timeline.run(5s);
   for (SimulatedMember& member : cluster.members) {
     EXPECT_THAT(member.status().problem, HasSubstr("No majority agrees"));
-    EXPECT_TRUE(write(member));
+    for (const Result<std::string>& reply : {read(member), write(member)})
+      EXPECT_TRUE(!reply && reply.error().code == Error::Code::Diverged);
   }
+  for (SimulatedMember& member : cluster.members) member.contents.flaw = 0;
+  timeline.run(10s);
+  for (SimulatedMember& member : cluster.members) EXPECT_TRUE(write(member));
 }
 
-TEST_F(Divergence, WithoutADigestDifferentRepliesAreReported) {
+TEST_F(Divergence, WithoutADigestAMemberWithOtherRepliesServesNobody) {
   for (SimulatedMember& member : cluster.members) {
     member.crash(Crash::Kill);
     member.hasDigest = false;
@@ -209,7 +213,8 @@ TEST_F(Divergence, WithoutADigestDifferentRepliesAreReported) {
     timeline.run(5s);
     EXPECT_THAT(odd.status().problem, HasSubstr("The replies of this member differ"));
     EXPECT_THAT(leader().status().problem, HasSubstr(std::format("of member {}", odd.status().id)));
-    EXPECT_TRUE(write(odd));
+    EXPECT_FALSE(write(odd) || read(odd));
+    EXPECT_TRUE(write(leader()));
   }
 }
 

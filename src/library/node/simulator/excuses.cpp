@@ -10,12 +10,12 @@ namespace raft::node::simulator {
 
 namespace {
 
-// A start needs no hint, no history and no copy of a store, and only tries to sync them.
+// A start needs no hint and no history, and only tries to sync them.
 bool isAboutSpareFile(const SimulatedMember& member, const std::string& failure) {
   using enum FileKind;
   const auto isNamed = [&](FileKind kind) { return failure.contains("/" + fileName(kind)); };
   const Index needed = member.status().snapshotIndex;
-  return std::ranges::any_of(std::array{Addresses, Retired, StoreCopy, Snapshot}, isNamed) &&
+  return std::ranges::any_of(std::array{Addresses, Retired, Snapshot}, isNamed) &&
          !failure.contains(wal::numberedName(wal::snapshotPrefix, needed.value));
 }
 

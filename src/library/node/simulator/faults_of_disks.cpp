@@ -28,13 +28,13 @@ void Nemesis::failStoreSync() { failStore(victim(), false); }
 // A lack of room is a common cause of it.
 void Nemesis::failStoreCommit() {
   SimulatedMember& member = victim();
-  if (!member.keepsState || !member.store.syncs) return;
+  if (!member.keepsState) return;
   if (timeline_.oneIn(2)) useUpInodesOf(member);
   failStore(member, true);
 }
 
 void Nemesis::failStore(SimulatedMember& member, bool inCommit) {
-  if (!member.keepsState || !member.store.syncs) return;
+  if (!member.keepsState) return;
   member.store.failsNextSync = true;
   member.store.syncsInCommits = inCommit;
   swarm_.countIfRises([&member] { return member.store.hasFailedSync ? 1U : 0U; });

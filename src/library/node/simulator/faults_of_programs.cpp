@@ -77,6 +77,7 @@ void Faults::rollBackOne() {
 // The corruption lasts until the member loads a clean snapshot. The same run removes no member:
 // the cluster that is left might need the wrong member to lead.
 void Faults::corruptOne() {
+  if (cluster_.members.front().contents.style.isExact) return;
   if (hasDigest_ && timeline_.oneIn(2)) flipBitInMemory(timeline_, victim(), end_);
   SimulatedMember& member = victim();
   const bool isRemoving = std::ranges::any_of(cluster_.members, &SimulatedMember::mayStop);

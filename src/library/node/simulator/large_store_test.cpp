@@ -1,4 +1,4 @@
-// Stores that begin with data, and stores that sync in place of a snapshot.
+// Stores sync in place of a snapshot.
 #include "node/simulator/members_fixture.h"
 
 namespace raft::node::simulator::large_store_test {
@@ -19,7 +19,7 @@ class LargeStore : public Members {
   }
   static SimulatedMember& giveStore(SimulatedMember& member, std::uint64_t data = 0) {
     member.keepsState = true;
-    member.store = {.commits = {{.ballastBytes = ballastBytes, .firstState = data}}, .syncs = true};
+    member.store = {.commits = {{.ballastBytes = ballastBytes, .firstState = data}}};
     return member;
   }
   void expectJoinerToLoadWhileWritesGoOn() {
@@ -121,49 +121,22 @@ TEST_F(LargeStore, AStoreThatHasLostASyncedCommitIsRefused) {
   ASSERT_TRUE(write(member));
   ASSERT_TRUE(cluster.await(member.snapshot(5s)));
   member.crash(Crash::Kill);
-  for (const StoreFile& store : {earlier, leader().store, StoreFile{.syncs = true}}) {
+  for (const StoreFile& store : {earlier, StoreFile()}) {
     member.store = store;
     expectRefusal(member, "which it had synced");
   }
 }
 
-TEST_F(LargeStore, AClassThatLosesItsSyncStillServesCopies) {
-  startAll();
-  for (SimulatedMember& each : cluster.members) {
-    ASSERT_TRUE(cluster.await(each.snapshot(5s)));
-    each.store.syncs = false;
-    restart(each);
-  }
-  SimulatedMember& added = joiner();
-  ASSERT_TRUE(added.start());
-  EXPECT_TRUE(votes(added));
-}
-
-TEST_F(LargeStore, EqualFoundersBringTheirDataAndAJoinerGetsIt) {
-  cluster.checks.firstState = 7;
-  for (SimulatedMember& each : cluster.members) giveStore(each, 7);
-  startAll();
-  SimulatedMember& added = giveStore(joiner());
-  ASSERT_TRUE(added.start());
-  EXPECT_TRUE(write(added));
-  EXPECT_EQ(added.contents.firstState, 7U);
-}
-
-TEST_F(LargeStore, FoundersWithDifferentStoresElectNobody) {
-  giveStore(cluster.members[0], 7);
-  for (SimulatedMember& each : cluster.members) ASSERT_TRUE(each.start());
-  timeline.run(10s);
-  EXPECT_EQ(cluster.leader(), nullptr);
-  EXPECT_TRUE(cluster.members[0].hasReported("must all have the same store"));
-  EXPECT_EQ(cluster.members[0].contents.firstState, 7U);
+TEST_F(LargeStore, OneOfSeveralFoundersMayBringNoData) {
+  expectRefusal(giveStore(cluster.members[0], 7), "only its own address");
 }
 
 TEST_F(LargeStore, AJoinerWithDataOfItsOwnIsRefused) {
   startAll();
   SimulatedMember& added = giveStore(joiner(), 7);
-  expectRefusal(added, "has data of its own");
+  expectRefusal(added, "has data, but no mark");
   added.settings.bootstrap = std::exchange(added.settings.join, {});
-  expectRefusal(added, "has data of its own");
+  expectRefusal(added, "has data, but no mark");
 }
 
 }  // namespace

@@ -75,6 +75,8 @@ class SimulatedMember final : private Host, private Endpoint {
   // These require isAwake(). `then` runs within the callback.
   FutureResult<std::string> call(const ClientRequest& request, Duration timeout,
                                  const std::function<void()>& then = {});
+  void callOnce(const RequestId& id, std::string command, Duration timeout,
+                Callback<std::string> then);
   // For a run with a judge of its own.
   void callUnchecked(const ClientRequest& request, Duration timeout, Callback<std::string> then);
   void readLocal(const ReadBounds& bounds, Duration timeout, Callback<> then);

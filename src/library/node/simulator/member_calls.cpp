@@ -73,6 +73,17 @@ FutureResult<std::string> SimulatedMember::call(const ClientRequest& request, Du
   return answer;
 }
 
+void SimulatedMember::callOnce(const RequestId& id, std::string command, Duration timeout,
+                               Callback<std::string> then) {
+  const Time deadline = ownTime(timeline_.now() + timeout);
+  const auto tracked = trackCall<void>(deadline, [](const Result<>&) {});
+  process_->node->proposeOnce(id, std::move(command), deadline,
+                              [tracked, then](Result<std::string> reply) {
+                                tracked({});
+                                then(std::move(reply));
+                              });
+}
+
 void SimulatedMember::callUnchecked(const ClientRequest& request, Duration timeout,
                                     Callback<std::string> then) {
   const Time deadline = ownTime(timeline_.now() + timeout);

@@ -9,9 +9,18 @@ namespace raft::node::simulator {
 
 namespace {
 
+// The node tries a snapshot on a second object, which must not touch the member's contents.
 template <class Class>
-std::unique_ptr<machine::Machine> machineOf(const auto&... arguments) {
-  return std::make_unique<machine::MachineOf<Class>>([=] { return Class(arguments...); });
+std::unique_ptr<machine::Machine> machineOf(MachineVersion known, Contents& contents,
+                                            const auto&... more) {
+  const auto make = [=, &contents, first = std::weak_ptr<void>()] mutable {
+    const auto own = std::make_shared<Contents>(Contents{.style = contents.style});
+    Class made(known, first.expired() ? contents : *own, more...);
+    made.claim = own;
+    if (first.expired()) first = own;
+    return made;
+  };
+  return std::make_unique<machine::MachineOf<Class>>(make);
 }
 
 }  // namespace
@@ -27,15 +36,8 @@ std::unique_ptr<machine::Machine> SimulatedMember::newMachineOf() {
     beBusy(longApplies.front());
     longApplies.pop_front();
   };
-  if (!keepsState) return machineOf<M>(knownVersion, std::ref(contents), observer);
-  const auto onDisk = [&]<class Class>(std::type_identity<Class>) {
-    const auto open = std::ref(contents);
-    const auto file = std::ref(store);
-    return store.syncs ? machineOf<Syncing<Class>>(knownVersion, open, observer, file)
-                       : machineOf<Class>(knownVersion, open, observer, file);
-  };
-  return store.tellsOfData ? onDisk(std::type_identity<OnDisk<M>>())
-                           : onDisk(std::type_identity<WithoutHasData<M>>());
+  return keepsState ? machineOf<OnDisk<M>>(knownVersion, contents, observer, std::ref(store))
+                    : machineOf<M>(knownVersion, contents, observer);
 }
 
 std::unique_ptr<machine::Machine> SimulatedMember::blankMachine(MachineVersion known) const {
@@ -99,11 +101,7 @@ void SimulatedMember::checkRecovery() {
   const auto recoveredWith = [&](StoreFile file, bool mayBeRefused) {
     Contents found;
     const Store::ApplyObserver nobody = [](const Applied&) {};
-    const auto machine =
-        store.tellsOfData
-            ? machineOf<OnDisk<Store>>(knownVersion, std::ref(found), nobody, std::ref(file))
-            : machineOf<WithoutHasData<Store>>(knownVersion, std::ref(found), nobody,
-                                               std::ref(file));
+    const auto machine = machineOf<OnDisk<Store>>(knownVersion, found, nobody, std::ref(file));
     const auto survivor = readSurvivor(folder, *machine);
     if (!survivor && !(mayBeRefused && survivor.error().message.contains("it had synced")))
       timeline_.fail(name() + " cannot be recovered: " + survivor.error().message);
@@ -114,8 +112,7 @@ void SimulatedMember::checkRecovery() {
   const auto whole = recoveredWith(store, false);
   loseCommits();
   ++timeline_.counters["recoveries from a store"];
-  const Contents first{.firstState = store.isSeeded ? checks_.firstState : 0};
-  const auto refilled = recoveredWith({.commits = {first}}, store.hasSynced);
+  const auto refilled = recoveredWith({}, store.hasSynced);
   if (!refilled) ++timeline_.counters["lost stores refused"];
   if (recoveredWith(store, false) != whole || (refilled && refilled != whole))
     timeline_.fail(name() + " recovers another state with its store than without");

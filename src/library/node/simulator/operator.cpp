@@ -226,7 +226,7 @@ bool Operator::tryToRecover(Volume& volume, bool mustRetire) {
   volume.lineage.entries = {StoredEntry{}};
   volume.lineage.promises = {};
   volume.lineage.lastStep = 0;
-  volume.lineage.lacksFile = volume.lineage.lacksFirstStore = false;
+  volume.lineage.lacksFile = false;
   return true;
 }
 
@@ -291,7 +291,7 @@ void Operator::wipe(Volume& volume) {
   swarm_.causes.onMixUp();
   std::ignore = volume.member.folder.sync();  // so that no removed file returns
   for (const auto& [name, bytes] : volume.member.folder.files()) volume.member.folder.erase(name);
-  volume.member.store.commits = {{.firstState = cluster_.checks.firstState}};
+  volume.member.store.commits = {Contents()};
   volume.lineage = {volume.lineage.side};
 }
 
@@ -304,7 +304,6 @@ void Operator::deleteFile(Volume& volume) {
   timeline_.note(std::format("{} loses {}", volume.member.name(), name));
   volume.member.folder.erase(name);
   volume.lineage.lacksFile = true;
-  volume.lineage.lacksFirstStore |= name.starts_with(fileName(FileKind::StoreFirst));
   swarm_.causes.onDamage(volume.member);
   ++timeline_.counters["files deleted"];
 }

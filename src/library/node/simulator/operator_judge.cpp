@@ -65,8 +65,6 @@ void OperatorJudge::started(Volume& volume) {
 void OperatorJudge::refused(const Volume& volume, Error::Code code, const std::string& message) {
   const Lineage& lineage = volume.lineage;
   if (isOver_ || lineage.entries.empty() || !lineage.lastProcess) return;
-  // Without the record of its first store, a member cannot tell that store from another.
-  if (lineage.lacksFirstStore && message.contains("has data of its own")) return;
   const Process& last = processes_[*lineage.lastProcess];
   // A duplicate marks its directory as stale, too.
   if (code == Error::Code::Stale && last.problem() == Error::Code::Duplicate) code = last.problem();

@@ -46,9 +46,8 @@ struct Lineage {
   std::uint64_t lastStep = 0;  // the ledger numbers all steps of a run
   // The operator has chosen its member's id: it is a copy, or began with Settings::cluster.
   bool hasGivenId = false;
-  bool isCopied = false;   // it is a copy, or has one
-  bool lacksFile = false;  // the operator has deleted one
-  bool lacksFirstStore = false;
+  bool isCopied = false;               // it is a copy, or has one
+  bool lacksFile = false;              // the operator has deleted one
   std::uint64_t directory = 0;         // each empty start and each placed copy gets a new number
   std::uint64_t original = directory;  // of the empty start, so a copy keeps it
   std::optional<std::size_t> lastProcess = {};  // the judge numbers all processes of a run

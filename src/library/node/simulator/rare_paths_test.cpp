@@ -100,18 +100,9 @@ TEST_F(RareStore, ARecoveryIsUndoneOnlyIfTheCommitThatThrowsHasStoredNothing) {
   EXPECT_THAT(started.error().message, HasSubstr("a recovery was interrupted"));
 }
 
-TEST_F(RareStore, ARecoverySaysWhyItKeepsNoCopy) {
-  crashAndLoseCommits();
-  member.store.tellsOfData = false;
-  member.store.failsToSaveEmpty = true;
-  const auto machine = member.newMachine();
-  EXPECT_THAT(readSurvivor(member.folder, *machine).value().whyUncopied, HasSubstr("no file yet"));
-}
-
 // A simulated job takes no time. So this sync waits, and the test creates the file of its start.
 TEST_F(RareStore, ASyncThatHangsCountsAsFailedUntilItEnds) {
   member.crash(Crash::Kill);
-  member.store.syncs = true;
   ASSERT_TRUE(member.start() && write(member));
   const std::string record = fileName(FileKind::StoreFailed);
   member.stall(Worker::Machine, maxDiskJobTime + 1s);

@@ -73,13 +73,8 @@ class RecoveryTrial {
     });
     return *machine_;
   }
-  template <class M>
-  machine::Machine& makeOnDisk() {
-    return store_.syncs ? make<Syncing<M>>(store_) : make<M>(store_);
-  }
   machine::Machine& newMachine() {
-    if (!member_.keepsState) return make<Store>();
-    return store_.tellsOfData ? makeOnDisk<OnDisk<Store>>() : makeOnDisk<WithoutHasData<Store>>();
+    return member_.keepsState ? make<OnDisk<Store>>(store_) : make<Store>();
   }
   wal::Result<Survivor> read(wal::Folder& folder, Index stopBefore = 0) {
     return readSurvivor(folder, newMachine(), {}, stopBefore);
@@ -101,7 +96,7 @@ class RecoveryTrial {
     if (!log) return std::unexpected(log.error());
     machine::ReplicatedState state(newMachine());
     return resume(Directory::list(folder_).value(), file.roster, log->state().log, log->index(),
-                  state, {&member_.settings});
+                  state, {});
   }
   void cutPower() {
     folder_.crash();
@@ -211,8 +206,8 @@ class RecoveryTrial {
     if (isNotDone && std::tuple(folder_.files(), store_.commits.back()) != before)
       fail("is not done, but has changed the disk");
     if (fault == Fault::SmallDisk && !isNotDone) require(done, "lacks room, and changes the disk");
-    if (fault == Fault::SmallDisk && machine_->syncs() && room >= roomWithoutCopy)
-      require(done, "needs room for a copy of a store that syncs");
+    if (fault == Fault::SmallDisk && machine_->keepsState() && room >= roomWithoutCopy)
+      require(done, "needs room for a copy of a store");
     folder_.cancelFailures();
     folder_.setCapacity(UINT64_MAX);
     if (fault == Fault::PowerCut || timeline_.oneIn(2)) cutPower();

@@ -120,7 +120,6 @@ inline void plainClass(Cluster&, SimulatedMember& member, Random) { member.hasDi
 inline void stores(Cluster& cluster, SimulatedMember& member, Random) {
   member.keepsState = member.losesCommits = !cluster.timeline.oneIn(5);
   member.store.loadsAtOnce = cluster.timeline.oneIn(2);
-  member.store.syncs = !cluster.timeline.oneIn(3);
 }
 
 inline void unmarkedLoads(Cluster&, SimulatedMember& member, Random) {
@@ -128,39 +127,32 @@ inline void unmarkedLoads(Cluster&, SimulatedMember& member, Random) {
   member.store.savesMark = false;
 }
 
-inline void noHasData(Cluster&, SimulatedMember& member, Random) {
-  member.store.tellsOfData = false;
-}
-
-inline void giveData(Cluster& cluster, SimulatedMember& member) {
+// Only a lone founder may bring data. Its snapshot carries that to later members.
+inline void founderWithData(Cluster& cluster, SimulatedMember& member, Random) {
+  if (&member != &cluster.members.front()) return;
+  if (member.settings.cluster.size() != 1) {
+    cluster.timeline.counters.erase("founder with data");
+    return;
+  }
   cluster.checks.firstState = 1;
   member.keepsState = true;
   member.store.commits = {{.firstState = 1}};
 }
 
-// Each store begins with the same data, which no entry has. A class with sync() may not.
-inline void seededStores(Cluster& cluster, SimulatedMember& member, Random) {
-  giveData(cluster, member);
-  member.store.syncs = false;
-  member.store.isSeeded = true;
-}
-
-// Without `cluster` and hasData(), nothing brings that data to a later member, so each needs it.
-inline void foundersWithData(Cluster& cluster, SimulatedMember& member, Random random) {
-  const SimulatedMember& first = cluster.members.front();
-  if (!first.settings.bootstrap.empty() || !first.store.tellsOfData) {
-    cluster.timeline.counters.erase("founders with data");
-    return seededStores(cluster, member, random);
-  }
-  if (!member.settings.cluster.empty()) giveData(cluster, member);
-}
-
-inline void noEmptySave(Cluster&, SimulatedMember& member, Random) {
-  member.store.failsToSaveEmpty = true;
-}
-
 inline void stampedSave(Cluster&, SimulatedMember& member, Random) {
-  member.store.saveStamp = std::uint64_t{1'000'000} * member.number();
+  member.contents.style.stamp = std::make_shared<std::uint64_t>(1'000'000 * member.number());
+}
+
+inline void emptyState(Cluster&, SimulatedMember& member, Random) {
+  member.contents.style.isEmptyAtFirst = true;
+}
+
+// A mark or a stamp in a snapshot is lost in a load, and a layout changes its bytes.
+inline void exactSaves(Cluster& cluster, SimulatedMember& member, Random) {
+  auto& counters = cluster.timeline.counters;
+  member.contents.style.isExact = !counters.contains("changing layouts") &&
+      !counters.contains("stores on disk") && !member.contents.style.stamp;
+  if (!member.contents.style.isExact) counters.erase("exact saves");
 }
 
 }  // namespace raft::node::simulator::setting

@@ -11,6 +11,7 @@
 #include "node/simulator/idle_checks.h"
 #include "node/simulator/lock_check.h"
 #include "node/simulator/recovery_checks.h"
+#include "node/simulator/retries.h"
 #include "raft/assert.h"
 #include "wal/format.h"
 
@@ -28,6 +29,12 @@ Settings drawSettings(Random random) {
           .reserveBytes = 0};
 }
 
+bool isVoter(const SimulatedMember* member) {
+  const Status status = member->status();
+  const auto own = std::ranges::find(status.members, status.id, &MemberStatus::id);
+  return own != status.members.end() && own->isVoter;
+}
+
 class Run {
  public:
   explicit Run(std::uint64_t seed)
@@ -40,6 +47,7 @@ class Run {
     Faults faults(swarm_, [this](SimulatedMember& member) { burst(member); });
     faults.injectUntil(endOfFaults);
     Copies copies(swarm_, endOfFaults);
+    const Retries retries(swarm_, endOfFaults);
     keepCalling();
     timeline_.run(endOfFaults.sinceOrigin());
     timeline_.run(
@@ -161,11 +169,7 @@ class Run {
   // Without a majority, all must report a difference.
   static std::string whyMisjudged(const std::vector<SimulatedMember*>& members) {
     std::vector<SimulatedMember*> voters = members;
-    std::erase_if(voters, [](const SimulatedMember* one) {
-      const Status status = one->status();
-      const auto own = std::ranges::find(status.members, status.id, &MemberStatus::id);
-      return own == status.members.end() || !own->isVoter;
-    });
+    std::erase_if(voters, std::not_fn(isVoter));
     std::vector<SimulatedMember*> witnesses = voters;
     std::erase_if(witnesses, [](const SimulatedMember* one) {
       return one->folder.files().contains(fileName(FileKind::Unconfirmed));
@@ -196,6 +200,18 @@ class Run {
     return {};
   }
 
+  // Without a majority of equal states, nobody serves until an operator acts.
+  void mendSplit(const std::vector<SimulatedMember*>& members) {
+    const auto isFlawedVoter = [&](const SimulatedMember* one) {
+      return isVoter(one) && one->contents.flaw != 0;
+    };
+    if (2 * std::ranges::count_if(members, isFlawedVoter) !=
+        std::ranges::count_if(members, isVoter))
+      return;
+    ++timeline_.counters["splits mended"];
+    for (SimulatedMember* member : members) member->contents.flaw = 0;
+  }
+
   // Empty if every member that is not wrong serves, and all have one state and the newest version.
   std::string whyUnhealthy() {
     const std::vector<SimulatedMember*> members = listedMembers();
@@ -213,6 +229,7 @@ class Run {
         timeline_.runUntil([&] { return answer->has_value() || !member->isUp(); }, 2s);
         const Result<std::string> reply = answer->value_or(unknown("It has ended."));
         if (reply || member->knowsItIsWrong()) continue;
+        if (reply.error().code == Error::Code::Diverged) mendSplit(members);
         return member->name() + " does not serve: " + reply.error().message;
       }
       if (member->status().version != newestVersion_) return member->name() + " has an old version";

@@ -66,7 +66,8 @@ Kinds kindsOfOperator() {
           packetName<RetireNotice>(),
           fileName(FileKind::Predecessors),
           fileName(FileKind::CopiedTo),
-          "mixedHistories"};
+          "mixedHistories",
+          "otherCluster"};
 }
 
 Kinds kindsOfSlowRuns() { return {fileName(FileKind::Addresses)}; }
@@ -79,9 +80,11 @@ Kinds allOtherKinds() {
     kinds.emplace(alarmNameOf(static_cast<Error::Code>(code)));
   kinds.erase("other");
   for (const FileRules& rules : fileTable()) kinds.insert(fileName(rules.kind));
-  kinds.erase("certificateInvalid");          // the runtime raises it
-  kinds.erase("stateNotFresh");               // founders with different data have no single history
-  kinds.erase(packetName<StandbyRefusal>());  // only 0.17.0 sends it
+  kinds.erase("certificateInvalid");  // the runtime raises it
+  // Only 0.17.0 sends or writes these.
+  kinds.erase(packetName<StandbyRefusal>());
+  kinds.erase(packetName<FirstStore>());
+  kinds.erase(fileName(FileKind::StoreFirst));
   // The runtime and the server write all but the last. Only recovery_checks.cpp makes that, in a
   // copy that never starts.
   using enum FileKind;

@@ -1,137 +1,60 @@
-// Members that all begin with data, in a class that has hasData() and no sync().
+// A cluster of 0.17.0 whose stores all began with the same data, which no entry has.
 #include "node/offline/rescue.h"
 #include "node/simulator/members_fixture.h"
+#include "wal/format.h"
 
 namespace raft::node::simulator::seeded_store_test {
 namespace {
 
 class SeededStore : public Members {
  protected:
-  void SetUp() override {}
-  static SimulatedMember& fill(SimulatedMember& member, std::uint64_t data) {
-    member.keepsState = true;
-    member.settings.snapshotAfterBytes = 1'000'000;
-    member.store = {.commits = {{.firstState = data}}};
-    return member;
-  }
-  void found(std::uint64_t data) {
-    cluster.checks.firstState = data;
-    for (SimulatedMember& each : cluster.members) ASSERT_TRUE(fill(each, data).start());
-    for (SimulatedMember& each : cluster.members) ASSERT_TRUE(votes(each));
-    ASSERT_TRUE(write(first));
-  }
-  void expectStop(SimulatedMember& member, std::uint64_t data) {
-    const std::vector<Contents> before = fill(member, data).store.commits;
-    member.mayStop = true;
-    ASSERT_TRUE(member.start());
-    EXPECT_TRUE(stops(member));
-    EXPECT_TRUE(member.hasReported("has data of its own"));
-    EXPECT_TRUE(member.store.commits == before);
-    member.mayStop = false;
-    member.crash(Crash::Kill);
-  }
-  void expectJoin(SimulatedMember& member, std::uint64_t data) {
-    ASSERT_TRUE(fill(member, data).start());
-    EXPECT_TRUE(votes(member));
-    EXPECT_TRUE(write(member));
-    EXPECT_EQ(member.contents.firstState, cluster.checks.firstState);
-  }
-  static void stopAndDropRecords(SimulatedMember& member) {
-    member.crash(Crash::Kill);
-    for (const auto& [name, bytes] : member.folder.files()) {
-      if (name.starts_with("store-")) member.folder.erase(name);
+  static constexpr std::uint64_t seed = 7;
+
+  void SetUp() override {
+    for (SimulatedMember& each : cluster.members) {
+      each.keepsState = true;
+      each.settings.snapshotAfterBytes = 1'000'000;
+      ASSERT_TRUE(each.start());
     }
+    for (SimulatedMember& each : cluster.members) ASSERT_TRUE(read(each));
+    cluster.checks.firstState = seed;
+    for (SimulatedMember& each : cluster.members) {
+      each.crash(Crash::Kill);
+      for (Contents& commit : each.store.commits) commit.firstState = seed;
+      each.folder.put(wal::numberedName(fileName(FileKind::StoreFirst), hashOfSeed()), "");
+    }
+  }
+  static std::uint64_t hashOfSeed() {
+    std::uint64_t hash = 0;
+    for (const char byte : Contents{.firstState = seed}.text(1))
+      hash = hashWith(hash + 1, static_cast<std::uint8_t>(byte)) >> 1U;
+    return hash;
+  }
+  void startAll() {
+    for (SimulatedMember& each : cluster.members) ASSERT_TRUE(each.start());
   }
 
   SimulatedMember& first = cluster.members[0];
 };
 
-TEST_F(SeededStore, AfterBootstrapOnlyAnEqualOrEmptyStoreJoins) {
-  cluster.useBootstrap();
-  found(7);
+TEST_F(SeededStore, AnEmptyJoinerGetsTheSeed) {
+  startAll();
   SimulatedMember& added = joiner();
-  expectStop(added, 8);
-  expectJoin(added, 7);
-  expectJoin(joiner(), 0);
+  added.keepsState = true;
+  ASSERT_TRUE(added.start() && votes(added) && write(added));
+  EXPECT_EQ(added.contents.firstState, seed);
 }
 
-TEST_F(SeededStore, AFirstStateOverwritesOnlyAnEqualStore) {
-  found(7);
-  SimulatedMember& added = joiner();
-  expectStop(added, 8);
-  expectJoin(added, 7);
-}
-
-TEST_F(SeededStore, AClusterThatBeganEmptyTakesNoData) {
-  found(0);
-  SimulatedMember& added = joiner();
-  expectStop(added, 7);
-  expectJoin(added, 0);
-}
-
-TEST_F(SeededStore, AFounderWithOtherDataStops) {
-  cluster.useBootstrap();
-  for (const std::size_t i : {1U, 2U}) ASSERT_TRUE(fill(cluster.members[i], 0).start());
-  expectStop(first, 7);
-}
-
-TEST_F(SeededStore, AStoreMayFallBackToItsSeedAlsoInAnOlderDirectory) {
-  cluster.useBootstrap();
-  found(7);
-  first.crash(Crash::Kill);
-  for (const std::uint64_t other : {0U, 8U}) EXPECT_FALSE(fill(first, other).start());
-  expectJoin(first, 7);
-  stopAndDropRecords(first);
-  expectJoin(first, 7);
-}
-
-TEST_F(SeededStore, NoFailedOpenOrListingLetsAMemberStartWithALostStore) {
-  cluster.useBootstrap();
-  found(7);
-  first.crash(Crash::Kill);
-  std::uint64_t skipped = 0;
-  for (bool hasFailed = true; hasFailed; ++skipped) {
-    first.folder.forgetFailures();
-    first.folder.failNextLookup(skipped);
-    ASSERT_FALSE(fill(first, 0).start()) << "after " << skipped << " lookups";
-    hasFailed = !first.folder.failedReads().empty();
+TEST_F(SeededStore, AStoreMayHaveFallenBackToItsSeedButToNoOtherData) {
+  for (const std::uint64_t other : {0U, 8U}) {
+    first.store = {.commits = {{.firstState = other}}};
+    EXPECT_FALSE(first.start());
+    EXPECT_FALSE(readSurvivor(first.folder, *first.newMachine()));
   }
-  EXPECT_GT(skipped, 3U);
-  first.folder.cancelFailures();
-  expectJoin(first, 7);
-}
-
-TEST_F(SeededStore, ARecoveryNeedsTheSeed) {
-  cluster.useBootstrap();
-  found(7);
-  first.crash(Crash::Kill);
-  Contents contents;
-  for (const std::uint64_t data : {0U, 7U}) {
-    fill(first, data);
-    machine::MachineOf<OnDisk<Store>> machine(
-        [&] { return OnDisk<Store>(1, contents, [](const Applied&) {}, first.store); });
-    EXPECT_EQ(readSurvivor(first.folder, machine).has_value(), data == 7);
-  }
-}
-
-TEST_F(SeededStore, TheRepairOfADeletedDirectoryHasTheSeed) {
-  cluster.useBootstrap();
-  first.settings.reserveBytes = 4096;  // lets it watch its files
-  found(7);
-  for (const auto& [name, bytes] : first.folder.files()) first.folder.erase(name);
-  timeline.run(10s);
-  first.crash(Crash::Kill);
-  expectJoin(first, 0);
-}
-
-TEST_F(SeededStore, AnOlderClusterGivesAJoinerItsSnapshot) {
-  cluster.useBootstrap();
-  found(7);
-  for (SimulatedMember& each : cluster.members) {
-    stopAndDropRecords(each);
-    ASSERT_TRUE(each.start());
-  }
-  expectJoin(joiner(), 7);
+  first.store = {.commits = {{.firstState = seed}}};
+  EXPECT_TRUE(readSurvivor(first.folder, *first.newMachine()));
+  startAll();
+  EXPECT_TRUE(write(first));
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <format>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -56,6 +57,15 @@ struct Applied {
   std::uint64_t firstState = 0;
 };
 
+// How a member's class saves. It outlasts each object.
+struct SaveStyle {
+  // Equal states save the same bytes, so the node may check each save and load.
+  bool isExact = false;
+  bool isEmptyAtFirst = false;                // before the first command, a save gives no bytes
+  std::shared_ptr<std::uint64_t> stamp = {};  // unless it is null, each save has the next one
+  bool operator==(const SaveStyle&) const = default;
+};
+
 struct Contents {
   // With fewer, so many calls of one key overlap that the search for an order takes long.
   static constexpr std::uint64_t keys = 16;
@@ -77,17 +87,18 @@ struct Contents {
   bool isInTransaction = false;
   // Blanks that begin each snapshot, so that equal states have different bytes.
   std::uint64_t paddingBytes = 0;
-  std::uint64_t stamp = 0;  // unless it is 0, a snapshot has it, and load() skips it
+  SaveStyle style = {};
   // Unless it is null, save() calls it first. It may throw.
   const std::function<void()>* onSave = nullptr;
 
   std::string text(MachineVersion version) const {
     RAFT_ASSERT(!isInTransaction, "a store is committed before it is frozen or saved");
+    if (style.isEmptyAtFirst && commands + flaw + timeSets + firstState == 0) return {};
     std::string all =
         std::format("{} {} {}{}", version, commands, flaw, isRotten ? rottenMark : "");
     for (const std::string& value : values) all += " " + value;
     return std::format("{}{} {} {}{} {}", std::string(paddingBytes, ' '), all, timeSets, firstState,
-                       stamp == 0 ? "" : std::format(" {}", stamp), mark);
+                       style.stamp ? std::format(" {}", ++*style.stamp) : "", mark);
   }
   void save(SnapshotSink& sink) const {
     if (onSave != nullptr) (*onSave)();
@@ -107,13 +118,17 @@ struct Contents {
 
 // The contents live outside the store, so that clients and checks can read them for either type of
 // store.
-class Store {
+class BasicStore {
  public:
   using ApplyObserver = std::function<void(const Applied&)>;
 
-  Store(MachineVersion known, Contents& contents, ApplyObserver observer)
-      : machineVersion(known), contents_(contents), observer_(std::move(observer)) {
-    contents_ = {.ballastBytes = contents.ballastBytes};
+  BasicStore(MachineVersion known, Contents& contents, ApplyObserver observer)
+      : machineVersion(known),
+        savesVary(!contents.style.isExact),
+        mayStayEmpty(contents.style.isEmptyAtFirst),
+        contents_(contents),
+        observer_(std::move(observer)) {
+    contents_ = {.ballastBytes = contents.ballastBytes, .style = contents.style};
   }
 
   std::string apply(const Context& context, std::string_view command) {
@@ -133,13 +148,11 @@ class Store {
     observer_(applied);
     return applied.reply;
   }
-  void onTimeSet(Duration, Duration) { ++contents_.timeSets; }
-  void save(SnapshotSink& sink) const { contents_.save(sink); }
   bool load(std::string_view bytes, MachineVersion version) {
     RAFT_ASSERT(!bytes.contains(Contents::rottenMark), "no snapshot holds a rotten state");
     for (contents_.paddingBytes = 0; bytes.starts_with(' '); bytes.remove_prefix(1))
       ++contents_.paddingBytes;
-    if (takeNumber(bytes) != version.value) return false;
+    if (!bytes.empty() && takeNumber(bytes) != version.value) return false;
     contents_.commands = takeNumber(bytes);
     contents_.flaw = takeNumber(bytes);
     for (std::string& value : contents_.values) value = takeWord(bytes);
@@ -147,20 +160,50 @@ class Store {
     contents_.firstState = takeNumber(bytes);
     return true;
   }
-  std::uint64_t digest() const {
-    RAFT_ASSERT(!contents_.isInTransaction, "a store is committed before its digest is taken");
-    return contents_.digest();
-  }
 
   MachineVersion machineVersion;
+  bool savesVary;
+  bool mayStayEmpty;
+  std::shared_ptr<void> claim = {};  // its maker can tell by this whether the object still exists
 
  protected:
-  const Contents& contents() const { return contents_; }
+  Contents& contents() const { return contents_; }
+
+  bool isOnDisk_ = false;
 
  private:
   Contents& contents_;
   ApplyObserver observer_;
 };
+
+// A store without the optional functions.
+class PlainStore : public BasicStore {
+ public:
+  using BasicStore::BasicStore;
+
+  std::string save(MachineVersion version) const { return contents().text(version); }
+};
+
+class Store : public BasicStore {
+ public:
+  using BasicStore::BasicStore;
+
+  void save(SnapshotSink& sink) const { contents().save(sink); }
+  void onTimeSet(Duration, Duration) {
+    ++contents().timeSets;
+    contents().isInTransaction = isOnDisk_;
+  }
+  std::uint64_t digest() const {
+    RAFT_ASSERT(!contents().isInTransaction, "a store is committed before its digest is taken");
+    return contents().digest();
+  }
+};
+
+inline std::string readAll(SnapshotSource& source) {
+  std::string all;
+  while (source.left() > 0) all += source.read(100 + all.size());
+  return all;
+}
 
 // A store with freeze() and streams.
 class FreezingStore : public Store {
@@ -168,21 +211,7 @@ class FreezingStore : public Store {
   using Store::Store;
 
   Contents freeze() const { return contents(); }
-  bool load(SnapshotSource& source) {
-    std::string all;
-    while (source.left() > 0) all += source.read(100 + all.size());
-    return Store::load(all, source.version);
-  }
-};
-
-// A store without the optional functions.
-class PlainStore : public Store {
- public:
-  using Store::Store;
-
-  std::string save(MachineVersion version) const { return contents().text(version); }
-  std::uint64_t digest() const = delete;
-  void onTimeSet(Duration, Duration) = delete;
+  bool load(SnapshotSource& source) { return Store::load(readAll(source), source.version); }
 };
 
 }  // namespace raft::node::simulator

@@ -2,9 +2,10 @@
 //
 // The judge's rule: no member destroys the last copy of any data.
 #include <format>
-#include <tuple>
 
+#include "node/directory/file_kinds.h"
 #include "node/simulator/nemesis.h"
+#include "node/simulator/retries.h"
 #include "node/simulator/run.h"
 
 namespace raft::node::simulator {
@@ -108,18 +109,17 @@ class StoreRun {
     other.values[0] = "precious";
     if (timeline_.oneIn(3)) other.mark = Mark{1, 1, 1}.bytes();
     copy.store.commits = {other};
-    std::ignore = copy.start();  // a refusal keeps the data, too
-    copy.crash(Crash::PowerCut);
-    const auto hasIt = [](const auto& file) { return file.second.contains("precious"); };
-    const bool isInStore = copy.store.loads == member.store.loads;
-    if (!isInStore && std::ranges::none_of(copy.folder.files(), hasIt))
-      timeline_.fail(copy.name() + " has overwritten data that the cluster never had");
+    // Within a load, a store may have any data and any mark.
+    if (copy.folder.files().contains(fileName(FileKind::StoreLoading))) return;
+    if (copy.start() || copy.store.commits != std::vector{other})
+      timeline_.fail(copy.name() + " has accepted data that the cluster never had");
   }
 
   Cluster cluster_;
   Timeline& timeline_ = cluster_.timeline;
   Swarm swarm_;
   Nemesis nemesis_{swarm_};
+  Retries retries_{swarm_, endOfFaults};
   std::uint64_t values_ = 0;
 };
 

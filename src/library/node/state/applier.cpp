@@ -8,21 +8,12 @@
 
 #include "node/limits.h"
 #include "node/state/snapshot_stream.h"
-#include "node/state/store_copy.h"
 #include "node/state/store_files.h"
 #include "node/words.h"
 #include "raft/assert.h"
 #include "raft/evicted.h"
 
 namespace raft::node {
-
-namespace {
-
-using Size = wal::Result<std::uint64_t>;
-
-constexpr Duration maxLoadPause = std::chrono::minutes(1);  // also after a disk has hung for long
-
-}  // namespace
 
 Applier::Applier(Host& host, wal::Folder& folder, const Settings& settings,
                  machine::ReplicatedState state, Index snapshot, const Resumed& resumed,
@@ -38,13 +29,11 @@ Applier::Applier(Host& host, wal::Folder& folder, const Settings& settings,
       newestSnapshot_(snapshot),
       isNewestWhole_(resumed.isSnapshotWhole),
       isStoreInDoubt_(resumed.isStoreInDoubt),
-      isRewriteUnsynced_(resumed.isRewritten),
-      backlog_{resumed.logBytes} {
+      isLoadUnsynced_(resumed.isLoadUnsynced),
+      restsOnSeed_(resumed.restsOnSeed),
+      backlog_(resumed.logBytes) {
   scheduleSnapshot(resumed.snapshotBytes);
-  noteDoubt();
 }
-
-void Applier::noteDoubt() { saveProblem_ = state_.isDoubtful ? doubtfulLoad().message : ""; }
 
 // The thresholds grow with the snapshot, so that saving takes a bounded share of the time (thesis
 // §5.1.2). Jitter keeps the members from all saving at once. A state on disk has a short log,
@@ -54,6 +43,7 @@ void Applier::scheduleSnapshot(std::uint64_t lastSize) {
   snapshotBytes_ = isBare ? settings_.snapshotAfterBytes : lastSize;
   const std::uint64_t least = settings_.snapshotAfterBytes;
   const std::uint64_t bytes = std::max(least, keepsState_ ? 0 : lastSize);
+  stubSuspicions_ = nextTryBytes_ = 0;
   const Duration time = std::max(settings_.snapshotAfterApplying, 4 * lastSaveTook_);
   threshold_ = {bytes + random_.below(bytes / 4 + 1), random_.between(time, time + time / 4)};
   earlyBytes_ = std::max(least, bytes / earlySnapshotDivisor) +
@@ -64,7 +54,7 @@ bool Applier::isLogLong() const {
   const bool hasManyEntries = lastApplied_ > newestSnapshot_ + manyEntries;
   const std::uint64_t room =
       hasManyEntries || host_.serviceSettings.keepsWholeLog ? 0 : roomForLog_;
-  return backlog_.bytes > std::clamp(room, earlyBytes_, threshold_.bytes);
+  return backlog_.bytes > std::max(nextTryBytes_, std::clamp(room, earlyBytes_, threshold_.bytes));
 }
 
 // Entries that have waited for one save go before the next, for as long as that save has taken.
@@ -114,8 +104,13 @@ void Applier::applyBatch() {
   const Time began = host_.now();
   Duration took = {};
   for (; hasWork() && took < applyTimeBudget; took = host_.now() - began) applyNext();
-  if (keepsState_) commitStore(folder_, state_, mark_);
+  if (keepsState_) commit();
   if (!keepsState_) backlog_.time += took;
+}
+
+void Applier::commit() {
+  replyFile_.write(folder_, state_.clients());
+  commitStore(folder_, state_, mark_);
 }
 
 void Applier::applyNext() {
@@ -137,8 +132,7 @@ void Applier::applyNext() {
     mark_ = before;
     clearQueue();
   }
-  if (applied.effect == Effect::Compare && keepsState_)
-    commitStore(folder_, state_, mark_);  // for digest()
+  if (applied.effect == Effect::Compare && keepsState_) commit();  // for digest()
   callbacks_.applied(index, applied, replies_);
 }
 
@@ -152,7 +146,7 @@ void Applier::onSnapshotLost(Index index) {
 
 // The log alone cannot rebuild a store that began with data.
 void Applier::onFilesDeleted() {
-  mayLackStore_ = state_.machine().syncs();
+  mayLackStore_ = keepsState_;
   if (keepsState_ && newestSnapshot_ == Index{0}) requestSnapshot(lastApplied_);
 }
 
@@ -175,7 +169,9 @@ void Applier::saveIfDue() {
   if (isSaving_) return watchSync();
   if (!isMachineAvailable()) return;
   if (isStoreInDoubt_) return rewriteStore();
-  if (std::exchange(isRewriteUnsynced_, false)) return syncRewrite();
+  if (std::exchange(isLoadUnsynced_, false)) return syncLoad();
+  if (restsOnSeed_ && newestSnapshot_ == Index{0} && host_.now() >= saveNotBefore_)
+    requestSnapshot(lastApplied_);
   if (mayLackStore_ && newestSnapshot_ != Index{0}) requestWhole();
   if (isWholeWanted_ && host_.now() >= saveNotBefore_) return save();
   if (isCatchingUp() && !isSnapshotRequested()) return;
@@ -216,10 +212,11 @@ void Applier::rewriteStore() {
                   copiesInARewrite * snapshotBytes_));
 }
 
-// Until this sync, each start rewrites the store again, and a recovery may need room for a copy. It
+// Until this sync, a start cannot tell other data from that of the load. After a failed sync, each
+// start also rewrites the store again, and a recovery may need room for a copy. This one
 // cannot wait for a header, since followers may fetch the whole snapshot for long. If a file call
 // fails, the next sync makes up for it.
-void Applier::syncRewrite() {
+void Applier::syncLoad() {
   isMachineOnWorker_ = true;
   const auto work = [this, mark = mark_] {
     std::ignore = syncWithoutHeader(folder_, state_, mark);
@@ -233,82 +230,116 @@ void Applier::syncRewrite() {
 // An exception from freeze() or save() leaves the state intact. Its cause, such as a disk without
 // room for a scratch file, may pass.
 void Applier::save() {
-  if (state_.isDoubtful) return onSaveFailed(doubtfulLoad());
-  // The save() of a class that never needed one may be a stub, and then only the log has its state.
-  const bool isForced =
-      isLogLong() || isNewestLost() || isWholeWanted_ || isStoreInDoubt_ || !state_.mayBeStub;
   // The worker also destroys the frozen state, which may take long.
   const auto source = std::make_shared<machine::Machine::Frozen>();
   const auto freeze = [&] { *source = isStoreInDoubt_ ? nullptr : state_.freeze(); };
   if (std::string why = machine::failureOf(freeze); !why.empty())
     return onSaveFailed(std::move(why));
-  const bool needsMachine = !*source;
-  if (needsMachine) *source = [this](SnapshotSink& sink) { state_.save(sink); };
-  const auto job = [this, source, isForced, index = lastApplied_] {
-    bool hasBytes = false;
-    Size size;
-    const std::string why = machine::failureOf([&] {
-      size = saveSnapshot(folder_, index, settings_.blockBytes, std::exchange(*source, nullptr),
-                          isForced ? IfEmpty::Save : IfEmpty::Discard, &hasBytes);
-    });
-    if (hasBytes) state_.mayBeStub = false;
-    return why.empty() ? size : std::unexpected(why);
-  };
-  runSave(job, needsMachine, true);
+  const std::shared_ptr<Save> save = beginSave(!*source, true);
+  if (save->needsMachine) *source = [this](SnapshotSink& sink) { state_.save(sink); };
+  runSave(save, [this, source, save] {
+    std::string* copy = state_.machine().comparesSaves() ? &save->copy : nullptr;
+    const auto write = [&] {
+      save->size = saveSnapshot(folder_, save->index, settings_.blockBytes,
+                                std::exchange(*source, nullptr), copy);
+    };
+    std::string stub;
+    const std::string why = machine::failureOf([&] { stub = machine::stubOf(write); });
+    save->mayBeStub = !stub.empty();
+    if (save->mayBeStub) save->size = std::unexpected(wal::Error(wal::Error::Code::Refused, stub));
+    if (!why.empty()) save->size = std::unexpected(why);
+  });
 }
 
 // An exception stops the member: after a failed sync, a second one may succeed without the data.
 void Applier::sync() {
-  const auto job = [this, mark = mark_] {
-    return syncStore(folder_, state_, mark, settings_.blockBytes);
-  };
+  const std::shared_ptr<Save> save = beginSave(true, false);
   syncHangsAt_ = host_.now() + maxDiskJobTime;
-  runSave(job, true, false);
+  runSave(save, [this, save, mark = mark_] {
+    save->size = syncStore(folder_, state_, mark, settings_.blockBytes);
+  });
 }
 
-void Applier::runSave(SaveJob job, bool needsMachine, bool isWhole) {
+std::shared_ptr<Applier::Save> Applier::beginSave(bool needsMachine, bool isWhole) {
   RAFT_ASSERT(lastApplied_ >= newestSnapshot_, "no snapshot is older than the one before");
   isSaving_ = true;
   isMachineOnWorker_ = needsMachine;
-  const auto size = std::make_shared<Size>();
-  const auto then = [this, size, needsMachine, isWhole, index = lastApplied_, covered = backlog_,
-                     began = host_.now()] {
-    isSaving_ = false;
-    syncHangsAt_ = Time::max();
-    lastSaveTook_ = host_.now() - began;
-    *size ? onSaved(index, **size, covered, isWhole) : onSaveFailed(size->error());
-    if (!*size && !isWhole) syncNotBefore_ = saveNotBefore_;
-    if (!needsMachine) return;
-    catchUpTo_ = durableEntries_;
-    catchUpUntil_ = host_.now() + lastSaveTook_;
-    isMachineOnWorker_ = false;
-    if (isStoreInDoubt_ && hasCurrentCopy()) rewriteStore();
-    loadIfDue();
-  };
-  host_.run(Worker::Machine, [size, job = std::move(job)] { *size = job(); }, then);
+  return std::make_shared<Save>(lastApplied_, backlog_, host_.now(), needsMachine, isWhole);
 }
 
-void Applier::onSaved(Index index, std::uint64_t size, const Backlog& covered, bool isWhole) {
+// A load may notify watchers, so it is tried only with the present state.
+void Applier::runSave(const std::shared_ptr<Save>& save, std::function<void()> job) {
+  host_.run(Worker::Machine, std::move(job), [this, save] {
+    const bool tries = save->size && !save->copy.empty() && save->index == mark_.index;
+    tries ? tryLoad(save) : finishSave(*save);
+  });
+}
+
+void Applier::tryLoad(const std::shared_ptr<Save>& save) {
+  isMachineOnWorker_ = save->needsMachine = true;
+  const auto work = [this, save] {
+    const std::string why =
+        machine::failureOf([&] { state_.tryLoad(std::exchange(save->copy, {})); });
+    if (!why.empty())
+      save->size =
+          std::unexpected(wal::Error(wal::Error::Code::Refused, why + " The log is kept."));
+  };
+  host_.run(Worker::Machine, work, [this, save] {
+    finishSave(*save);
+    if (!save->size) stopFor(save->size.error());
+  });
+}
+
+void Applier::stopFor(const wal::Error& error) const {
+  callbacks_.failed({.message = error.message, .code = codeOf(error)});
+}
+
+void Applier::finishSave(const Save& save) {
+  isSaving_ = false;
+  syncHangsAt_ = Time::max();
+  lastSaveTook_ = host_.now() - save.began;
+  if (save.size) {
+    onSaved(save);
+  } else if (save.mayBeStub && !isNewestLost()) {
+    onStubSuspected(save.size.error());
+  } else {
+    onSaveFailed(save.size.error());
+    if (!save.isWhole) syncNotBefore_ = saveNotBefore_;
+  }
+  if (!save.needsMachine) return;
+  catchUpTo_ = durableEntries_;
+  catchUpUntil_ = host_.now() + lastSaveTook_;
+  isMachineOnWorker_ = false;
+  if (isStoreInDoubt_ && hasCurrentCopy()) rewriteStore();
+  loadIfDue();
+}
+
+void Applier::onSaved(const Save& save) {
   saveProblem_.clear();
-  if (size == 0) return onDiscarded();
-  if (isWhole && std::exchange(isWholeWanted_, false)) {  // the log must first come to name it
+  if (save.isWhole && std::exchange(isWholeWanted_, false)) {  // the log must first come to name it
     onBlockRequest();
     syncNotBefore_ = copyNeededUntil_;
   }
-  isNewestWhole_ = isWhole;
-  lost_.erase(index);
-  lastSaved_ = index;
-  newestSnapshot_ = std::max(newestSnapshot_, index);
-  backlog_.bytes -= std::min(covered.bytes, backlog_.bytes);
-  backlog_.time -= std::min(covered.time, backlog_.time);
-  scheduleSnapshot(size);
-  host_.report(event::SnapshotSaved{index, size});
+  isNewestWhole_ = save.isWhole;
+  lost_.erase(save.index);
+  lastSaved_ = save.index;
+  newestSnapshot_ = std::max(newestSnapshot_, save.index);
+  backlog_.bytes -= std::min(save.covered.bytes, backlog_.bytes);
+  backlog_.time -= std::min(save.covered.time, backlog_.time);
+  scheduleSnapshot(*save.size);
+  host_.report(event::SnapshotSaved{save.index, *save.size});
 }
 
-void Applier::onDiscarded() {
+// A queue may be empty just now, so the member tries again as its log grows. But that must not grow
+// for ever.
+void Applier::onStubSuspected(const wal::Error& error) {
+  saveProblem_.clear();
   requested_ = 0;
   backlog_.time = {};
-  callbacks_.discarded();
+  callbacks_.saveFailed(error);
+  if (!isLogLong()) return;
+  nextTryBytes_ = backlog_.bytes + settings_.snapshotAfterBytes / maxStubSuspicions;
+  if (++stubSuspicions_ == maxStubSuspicions) stopFor(error);
 }
 
 void Applier::onSaveFailed(const wal::Error& error) {
@@ -322,48 +353,38 @@ void Applier::onSaveFailed(const wal::Error& error) {
   callbacks_.saveFailed(error);
 }
 
-// The disk may recover. A try may have read the whole snapshot, so the pause grows with its time.
-void Applier::postponeLoad(Index index, const wal::Error& error, Duration took) {
+// The disk may recover.
+void Applier::postponeLoad(Index index, const wal::Error& error) {
   isMachineOnWorker_ = false;
   pendingRestore_ = std::max(pendingRestore_, index);
   onSaveFailed(error.followedBy("Commands and reads wait, since a load needs that step."));
-  const Duration pause = timeoutsUntilSaveRetry * settings_.electionTimeout;
-  loadNotBefore_ = host_.now() + std::max(pause, std::min(4 * took, maxLoadPause));
+  loadNotBefore_ = host_.now() + timeoutsUntilSaveRetry * settings_.electionTimeout;
 }
 
 void Applier::load() {
   RAFT_ASSERT(!isMachineOnWorker_, "one job at a time has the machine");
   isMachineOnWorker_ = true;
   const Index index = std::exchange(pendingRestore_, 0);
-  const auto size = std::make_shared<Size>();
-  const auto ready = std::make_shared<wal::Result<>>();
-  const auto whyUncopied = std::make_shared<std::string>();
-  const auto work = [this, size, ready, whyUncopied, mark = mark_] {
-    *ready = keepOwedCopy(folder_, state_.machine(), [&](const auto& why) { *whyUncopied = why; });
-    if (!*ready) return;
+  const auto size = std::make_shared<wal::Result<std::uint64_t>>();
+  const auto noted = std::make_shared<wal::Result<>>();
+  const auto work = [this, size, noted, mark = mark_] {
+    *noted = recordLoad(folder_, state_.machine());
+    if (!*noted) return;
     *size = readSnapshot(folder_, mark.index, state_);
     if (*size) commitStore(folder_, state_, mark);
   };
-  const auto then = [this, size, ready, whyUncopied, index, began = host_.now()] {
-    if (!whyUncopied->empty()) host_.report(event::StoreNotCopied{*whyUncopied});
-    const Duration took = host_.now() - began;
-    if (!*ready && ready->error().code != wal::Error::Code::Refused)
-      return postponeLoad(index, ready->error(), took);
-    if (!*ready) *size = std::unexpected(ready->error());
-    if (!*size && isAboutStoreMarked(folder_, size->error()))
-      return postponeLoad(index, size->error(), took);
-    requested_ = 0;  // this snapshot includes all that was applied
-    if (!*size)      // the machine stays out of use
-      return callbacks_.loadFailed(
-          {.message = size->error().message, .code = codeOf(size->error())});
+  const auto then = [this, size, noted, index] {
+    if (!*noted) return postponeLoad(index, noted->error());
+    requested_ = 0;                             // this snapshot includes all that was applied
+    if (!*size) return stopFor(size->error());  // the machine stays out of use
     isMachineOnWorker_ = false;
     lastApplied_ = newestSnapshot_ = index;
     lost_.erase(index);
-    isWholeWanted_ = false;
-    isRewriteUnsynced_ |= std::exchange(isStoreInDoubt_, false);
+    isWholeWanted_ = isStoreInDoubt_ = false;
+    isLoadUnsynced_ = keepsState_;
     isNewestWhole_ = true;
     backlog_ = {};
-    noteDoubt();
+    saveProblem_.clear();
     scheduleSnapshot(**size);
     host_.report(event::SnapshotLoaded{index});
     pendingRestore_ == Index{0} ? callbacks_.loaded() : loadIfDue();

@@ -4,13 +4,16 @@
 // freeze(). Entries and reads then wait, but the member still votes, stores entries and answers its
 // leader.
 //
-// The snapshot of a machine that syncs() is a bare header. A whole one is saved only when a
+// A small snapshot of a class in memory replaces the log only after a second object has loaded it.
+//
+// The snapshot of a class on disk is a bare header. A whole one is saved only when a
 // follower asks for it, and soon gives way to a bare header again. After a failed sync, the store
 // is saved whole and loaded, so that all of it is written again. Until then, it is not synced.
 #pragma once
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,6 +23,7 @@
 #include "node/host.h"
 #include "node/result.h"
 #include "node/settings.h"
+#include "node/state/reply_file.h"
 #include "node/state/resume.h"
 #include "wal/folder.h"
 
@@ -31,9 +35,8 @@ class Applier {
     std::function<void(Index, const machine::ReplicatedState::Applied&, std::vector<std::string>&)>
         applied;  // with the replies
     std::function<void()> loaded;
-    std::function<void(const Error&)> loadFailed;
+    std::function<void(const Error&)> failed;  // the member must stop
     std::function<void(const wal::Error&)> saveFailed;
-    std::function<void()> discarded;  // a snapshot was empty
   };
 
   // `state` was resumed from the snapshot up to that index.
@@ -54,6 +57,7 @@ class Applier {
   // Whether a fetched snapshot waits for anything, such as the end of a backup.
   bool awaitsLoad() const { return pendingRestore_ != Index{0}; }
   bool keepsState() const { return keepsState_; }
+  bool restsOnSeed() const { return restsOnSeed_; }  // as at the start
 
   // Applies entries for at most applyTimeBudget, and starts a snapshot if one is due. After an
   // Unreadable entry, the caller must add no more.
@@ -115,30 +119,45 @@ class Applier {
     Duration time = {};
   };
 
+  // What a job learns of its save.
+  struct Save {
+    Index index;
+    Backlog covered;
+    Time began;
+    bool needsMachine;
+    bool isWhole;
+    wal::Result<std::uint64_t> size = {};
+    bool mayBeStub = false;  // that is the error
+    std::string copy = {};   // for tryLoad()
+  };
+
   void applyBatch();
   void applyNext();
+  void commit();
   void clearQueue();
-  bool reliesOnSync() const { return state_.machine().syncs() && !mayLackStore_; }
+  bool reliesOnSync() const { return keepsState_ && !mayLackStore_; }
   bool isNewestLost() const { return lost_.contains(newestSnapshot_); }
   bool hasUnusedCopy() const;
   bool isLogLong() const;
   bool isCatchingUp() const;
   bool isSyncDue() const;
-  void onSaved(Index index, std::uint64_t size, const Backlog& covered, bool isWhole);
+  void onSaved(const Save& save);
   void onSaveFailed(const wal::Error& error);
   void save();
   void sync();
   void watchSync();
   void rewriteStore();
-  void syncRewrite();
+  void syncLoad();
   bool hasCurrentCopy() const;
-  using SaveJob = std::function<wal::Result<std::uint64_t>()>;
-  void runSave(SaveJob job, bool needsMachine, bool isWhole);
-  void onDiscarded();
+  std::shared_ptr<Save> beginSave(bool needsMachine, bool isWhole);
+  void runSave(const std::shared_ptr<Save>& save, std::function<void()> job);
+  void tryLoad(const std::shared_ptr<Save>& save);
+  void finishSave(const Save& save);
+  void onStubSuspected(const wal::Error& error);
+  void stopFor(const wal::Error& error) const;
   void loadIfDue();
   void load();
-  void postponeLoad(Index index, const wal::Error& error, Duration took);
-  void noteDoubt();
+  void postponeLoad(Index index, const wal::Error& error);
   void scheduleSnapshot(std::uint64_t lastSize);
 
   Host& host_;
@@ -167,7 +186,8 @@ class Applier {
   bool isSaving_ = false;
   bool isNewestWhole_;
   bool isStoreInDoubt_;
-  bool isRewriteUnsynced_;
+  bool isLoadUnsynced_;
+  const bool restsOnSeed_;
   bool mayLackStore_ = false;
   bool isWholeWanted_ = false;
   std::string saveProblem_ = {};
@@ -175,6 +195,9 @@ class Applier {
   Backlog threshold_ = {};        // a snapshot is due when either part is passed
   std::uint64_t earlyBytes_ = 0;  // in the place of threshold_.bytes, if disk or memory are short
   std::uint64_t roomForLog_ = UINT64_MAX;
+  std::uint64_t stubSuspicions_ = 0;
+  std::uint64_t nextTryBytes_ = 0;  // after a suspicion, the log must grow before the next save
+  ReplyFile replyFile_ = {};
   Duration lastSaveTook_ = {};
   Time saveNotBefore_ = {};
   Time syncHangsAt_ = Time::max();

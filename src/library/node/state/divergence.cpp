@@ -32,7 +32,6 @@ DivergenceDetector::DivergenceDetector(Host& host, const Settings& settings, Ros
       provenance_(provenance),
       hasDigest_(applier.state().digest().has_value()) {
   if (applier.lastApplied() == Index{0}) replyHash_ = 0;
-  if (!hasDigest_) roster.divergedAt = 0;  // no comparison could end it
   if (!hasDiverged()) return;
   outvoted_[roster.self.id] = roster.divergedAt;
   diverged_ = {roster.self.id};
@@ -41,11 +40,15 @@ DivergenceDetector::DivergenceDetector(Host& host, const Settings& settings, Ros
 
 // The exchange of digests.
 
-void DivergenceDetector::onCommandsApplied(const std::vector<std::string>& replies) {
+// Only some members may still have the reply to a retry.
+void DivergenceDetector::onCommandsApplied(const machine::ReplicatedState::Applied& applied,
+                                           const std::vector<std::string>& replies) {
   needsCheck_ = true;
   if (hasDigest_ || !replyHash_) return;
-  for (const std::string& reply : replies) {
-    *replyHash_ = XXH3_64bits_withSeed(reply.data(), reply.size(), *replyHash_);
+  for (std::size_t i = 0; i < replies.size(); ++i) {
+    if (i < applied.verdicts.size() && applied.verdicts[i] != machine::ClientTable::Verdict::New)
+      continue;
+    *replyHash_ = XXH3_64bits_withSeed(replies[i].data(), replies[i].size(), *replyHash_);
   }
 }
 
@@ -53,7 +56,7 @@ void DivergenceDetector::onComparisonApplied(Index index) {
   needsCheck_ = false;
   const std::optional<std::uint64_t> value = hasDigest_ ? applier_.state().digest() : replyHash_;
   replyHash_ = 0;
-  if (!hasDigest_) provenance_.confirm(index);  // replies stop no member
+  if (!hasDigest_) provenance_.confirm(index);  // replies cannot vouch for a whole copy
   if (!value) return;
   const Testimony own{*value, hasDigest_ && provenance_.isUnconfirmed()};
   record(roster_.self.id, {index, own.value}, own.isUnconfirmed);
@@ -148,6 +151,19 @@ std::optional<std::uint64_t> DivergenceDetector::majorityAt(Index index) const {
   return std::nullopt;
 }
 
+bool DivergenceDetector::isSplitAt(Index index) const {
+  std::map<std::uint64_t, ServerSet> sides;
+  for (const ServerId voter : server_.configuration.allVoters()) {
+    const std::optional<std::uint64_t> value = digestOf(voter, index);
+    if (!value) return false;
+    sides[*value].insert(voter);
+  }
+  const auto prevails = [&](const auto& side) {
+    return isMajority(side.second, server_.configuration);
+  };
+  return sides.size() > 1 && std::ranges::none_of(sides, prevails);
+}
+
 // The member's latest digest that has a reference decides. A hash of replies covers only the time
 // since the one before, so there any difference does.
 DivergenceDetector::Comparison DivergenceDetector::compare(ServerId member,
@@ -188,7 +204,10 @@ void DivergenceDetector::findDisputes(Time now) {
       disputed_.try_emplace(peer, last.index);
     }
   }
-  const Time later = now + timeoutsToGatherDigests * settings_.electionTimeout;
+  const auto splits = [this](const auto& own) { return isSplitAt(own.first); };
+  isSplit_ =
+      !disputed_.empty() && (isSplit_ || std::ranges::any_of(digests_[roster_.self.id], splits));
+  const Time later = isSplit_ ? now : now + timeoutsToGatherDigests * settings_.electionTimeout;
   reportDisputeAt_ = disputed_.empty() ? Time::max() : std::min(reportDisputeAt_, later);
 }
 
@@ -203,10 +222,8 @@ void DivergenceDetector::update(Time now) {
   for (const auto& [member, kept] : digests_) judge(member);
   findDisputes(now);
   const auto own = outvoted_.find(roster_.self.id);
-  if (hasDigest_) {
-    diverged_ = membersIn(outvoted_);
-    roster_.divergedAt = own == outvoted_.end() ? 0 : own->second;
-  }
+  diverged_ = membersIn(outvoted_);
+  roster_.divergedAt = own == outvoted_.end() ? 0 : own->second;
   alarm_ = currentAlarm(now);
   if (std::exchange(reported_, alarm_) == alarm_) return;
   host_.report(alarm_ ? Event(*alarm_) : event::StatesAgree{});

@@ -3,7 +3,8 @@
 // The leader proposes a CompareDigests entry now and then, and each member sends the others its
 // digest as of that entry. A member whose digest differs from that of a majority of the voters has
 // diverged, until a later comparison agrees. A class without digest() has a hash of its replies
-// compared. A difference in those is only reported, and lasts while its member stays connected.
+// compared. Later replies cannot show that its state is right again, so it stays diverged. If no
+// digest can have a majority, all members refuse clients.
 // An unconfirmed copy (provenance.h) counts towards a majority only if all voters agree.
 #pragma once
 #include <cstdint>
@@ -26,7 +27,8 @@ class DivergenceDetector {
   DivergenceDetector(Host& host, const Settings& settings, Roster& roster, const Server& server,
                      Links& links, const Applier& applier, Provenance& provenance);
 
-  void onCommandsApplied(const std::vector<std::string>& replies);
+  void onCommandsApplied(const machine::ReplicatedState::Applied& applied,
+                         const std::vector<std::string>& replies);
   void onComparisonApplied(Index index);
   void onSnapshotLoaded() { replyHash_.reset(); }
   // The member applies commits that only its own disk vouches for. They may be of another history
@@ -47,6 +49,8 @@ class DivergenceDetector {
   // The members that must not serve, and step down: this one, and connected ones.
   const ServerSet& diverged() const { return diverged_; }
   bool hasDiverged() const { return roster_.divergedAt != Index{0}; }
+  // Whether all voters have answered, and no majority of them agrees.
+  bool isSplit() const { return isSplit_; }
   const std::optional<event::StateDiverged>& alarm() const { return alarm_; }
 
  private:
@@ -65,6 +69,7 @@ class DivergenceDetector {
   std::optional<std::uint64_t> digestOf(ServerId member, Index index) const;
   bool hasMajority(const Digest& digest) const;
   std::optional<std::uint64_t> majorityAt(Index index) const;
+  bool isSplitAt(Index index) const;
   Comparison compare(ServerId member, const Reference& referenceAt) const;
   void judge(ServerId member);
   void findDisputes(Time now);
@@ -94,6 +99,7 @@ class DivergenceDetector {
   std::map<ServerId, Index> outvoted_ = {};  // differs from a majority
   std::map<ServerId, Index> disputed_ = {};  // differs from this member, without a majority
   Time reportDisputeAt_ = Time::max();
+  bool isSplit_ = false;
   ServerSet diverged_ = {};
   std::optional<event::StateDiverged> alarm_ = {};
   std::optional<event::StateDiverged> reported_ = {};

@@ -1,10 +1,7 @@
-// Makes the data in a founder's store the first state of its cluster.
-//
-// No entry has that data. So the log begins with a snapshot, and each later member fetches one.
+// Data that a store had before its log began. No entry has it, so new members need a snapshot.
 #pragma once
-#include <cstdint>
-
 #include "machine/replicated.h"
+#include "node/directory/directory.h"
 #include "node/members/roster.h"
 #include "node/state/resume.h"
 #include "wal/log.h"
@@ -12,21 +9,16 @@
 namespace raft::node {
 
 Mark firstMarkOf(const Roster& roster);
-bool maySaveBytes(const machine::ReplicatedState& state);
-// The id of a cluster whose several founders bring data. Those with different stores never meet.
-std::uint64_t clusterWithData(const Settings& settings, const machine::ReplicatedState& state);
-
-// Call it in each start whose log has no snapshot, before any commit. Keeps a copy of what the
-// store may have and the cluster lacks, and records how the store began.
-wal::Result<> adoptStore(Directory& directory, const machine::ReplicatedState& state,
-                         bool isFirstState, const OnUncopied& onUncopied);
-
-// Requires that the member file is durable. After a crash, the next start repeats it.
+// Makes the data in a lone founder's store the first state of its cluster: the log begins with a
+// snapshot. Requires that the member file is durable. After a crash, the next start repeats it.
 wal::Result<Resumed> saveFirstState(const Directory& directory, const Settings& settings,
                                     const Roster& roster, wal::Log& log,
                                     machine::ReplicatedState& state);
 
-// Whether that founder has written nothing since, and so is as new as one with an empty log.
-bool hasOnlyFirstState(const Roster& roster, const Log& log);
+// Whether a release up to 0.17.0 has begun this log on a store that may have had data, its seed,
+// and no snapshot has that yet. The member must take one, and must send nobody its first entry.
+bool restsOnSeed(const Directory& directory, const Log& log, const machine::Machine& machine);
+// Whether the store has exactly the seed. Requires restsOnSeed().
+bool isSeed(const Directory& directory, const machine::Machine& machine);
 
 }  // namespace raft::node

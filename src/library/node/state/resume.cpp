@@ -4,82 +4,105 @@
 #include <utility>
 
 #include "node/state/first_state.h"
+#include "node/state/reply_file.h"
 #include "node/state/snapshot_stream.h"
-#include "node/state/store_copy.h"
 #include "node/state/store_files.h"
-#include "node/state/store_start.h"
 #include "node/words.h"
 #include "raft/random.h"
 
 namespace raft::node {
 
+namespace resuming {
 namespace {
 
-StoreFacts::Mark placeOf(const Mark& mark, const Roster& roster, const Log& log) {
-  using enum StoreFacts::Mark;
-  if (mark == Mark()) return None;
-  if (mark.directory != markOf(roster, 0, 0).directory) return Foreign;
-  if (mark.index < log.baseIndex()) return Behind;
-  return log.matches(mark.index, mark.term) ? InLog : Beyond;
-}
+// What a start can find in a store. A class in memory is Empty.
+enum class Found : std::uint8_t { Empty, InLog, BeforeSnapshot, BeyondLog, OtherData };
 
-// All but those of the snapshot. Its header sets the version, and the first store was saved under
-// version 1.
-StoreFacts factsOf(const Directory& directory, const Roster& roster, const Log& log,
-                   const machine::ReplicatedState& state, const Occasion& occasion) {
-  const machine::Machine& machine = state.machine();
+// A store gets only entries that the log has synced, and a committed one never leaves the log.
+Found lookAt(const machine::ReplicatedState& state, const Directory& directory,
+             const Roster& roster, const Log& log) {
   const Mark mark = state.storedMark();
-  const bool isUnmarked = machine.keepsState() && mark == Mark();
-  const std::optional<std::uint64_t> first = firstStoreIn(directory);
-  return {.keepsState = machine.keepsState(),
-          .syncs = machine.syncs(),
-          .mark = placeOf(mark, roster, log),
-          .hasFoundersMark = mark == firstMarkOf(roster),
-          .hasData = isUnmarked ? machine.hasData() : std::nullopt,
-          .savesBytes = [&state] { return maySaveBytes(state); },
-          .isFirst = isUnmarked && first && first != hashOfNoData && first == hashOfStore(machine),
-          .snapshotIndex = log.baseIndex(),
-          .markIndex = mark.index,
-          .hasEntries = log.lastIndex() != Index{0},
-          .knowsFirst = first.has_value(),
-          .isSeeded = directory.has(FileKind::StoreSeeded),
-          .mayHaveUnmarkedLoad = !directory.has(FileKind::StoreMarked),
-          .isRecovery = occasion.start == nullptr,
-          .newFounders = occasion.isNewFounder ? roster.founders : 0,
-          .listsFounders =
-              occasion.start != nullptr && occasion.start->cluster.size() == roster.founders};
+  if (mark.directory == markOf(roster, 0, 0).directory) {
+    if (mark.index < log.baseIndex()) return Found::BeforeSnapshot;
+    return log.matches(mark.index, mark.term) ? Found::InLog : Found::BeyondLog;
+  }
+  if (directory.has(FileKind::StoreLoading) && log.baseIndex() != Index{0})
+    return Found::BeforeSnapshot;
+  if (mark != Mark()) return Found::OtherData;
+  if (restsOnSeed(directory, log, state.machine()))
+    return isSeed(directory, state.machine()) ? Found::Empty : Found::OtherData;
+  return state.hasData() ? Found::OtherData : Found::Empty;
 }
 
-// Reads the header of the snapshot, if there is one, into the state and `resumed`.
-wal::Result<StoreVerdict::Action> decide(wal::Folder& folder, StoreFacts facts,
-                                         machine::ReplicatedState& state, const Occasion& occasion,
-                                         Resumed& resumed) {
-  if (facts.snapshotIndex != Index{0}) {
-    const auto size = readSnapshot(folder, facts.snapshotIndex, state, SnapshotPart::Header);
-    if (!size) return std::unexpected(size.error());
-    resumed.snapshotBytes = *size;
-    resumed.isSnapshotWhole = !state.hasReadBareHeader;
-    facts.snapshot =
-        resumed.isSnapshotWhole ? StoreFacts::Snapshot::Whole : StoreFacts::Snapshot::Bare;
-    facts.mustRewrite = resumed.isStoreInDoubt && hasRoomToRewrite(occasion.disk, *size);
+std::string whyNotOtherData(const Mark& mark, const Resumed& resumed, const OptionNames& names) {
+  if (mark != Mark())
+    return "belongs to another data directory. Start the member with that directory, or move the "
+           "store away";
+  if (resumed.restsOnSeed)
+    return "is not the one that this member began with. Put that back, or replace the member";
+  return std::format(
+      "has data, but no mark. If storedMark() returns what commit() has stored, this data is not "
+      "the "
+      "cluster's. To make it the first state of a new cluster, start this member once with a new "
+      "data "
+      "directory and only its own address in {}, and from then on with {}. Otherwise move the "
+      "store "
+      "away",
+      names.cluster, names.bootstrap);
+}
+
+// Empty if the member can start. Otherwise it follows "the state machine's store".
+std::string whyRefused(Found found, const Mark& mark, const Log& log, const Resumed& resumed,
+                       const OptionNames& names) {
+  switch (found) {
+    case Found::InLog: return {};
+    case Found::Empty:
+    case Found::BeforeSnapshot:
+      if (log.baseIndex() == Index{0} || resumed.isSnapshotWhole) return {};
+      return std::format(
+          "lacks the entries up to {}, which it had synced, and the data directory has no copy. "
+          "Put "
+          "the right store back, or replace the member",
+          log.baseIndex());
+    case Found::BeyondLog:
+      return std::format(
+          "has entry {}, which the log lacks. So this data directory is a stale copy. Put the "
+          "right "
+          "one back, or replace the member",
+          mark.index);
+    case Found::OtherData: return whyNotOtherData(mark, resumed, names);
   }
-  wal::Result<bool> isEqual = false;
-  facts.equalsSnapshot = [&] {
-    const auto reader = wal::openSnapshot(folder, facts.snapshotIndex);
-    const auto save = [&](SnapshotSink& sink) { state.save(sink); };
-    isEqual = reader ? savesExactly(save, **reader) : std::unexpected(reader.error());
-    return isEqual.value_or(false);
-  };
-  const StoreVerdict verdict =
-      judgeStore(facts, occasion.start != nullptr ? occasion.start->names : OptionNames());
-  if (!isEqual) return std::unexpected(isEqual.error());
-  if (verdict.action != StoreVerdict::Action::Refuse) return verdict.action;
-  return std::unexpected(
-      wal::Error(wal::Error::Code::Refused,
-                 std::format("{}: the state machine's store {}", folder.pathOf(""), verdict.why)));
+  return {};
+}
+
+wal::Result<Resumed> loadSnapshot(wal::Folder& folder, machine::ReplicatedState& state,
+                                  Resumed resumed) {
+  if (const auto noted = recordLoad(folder, state.machine()); !noted)
+    return std::unexpected(noted.error());
+  const auto loaded = readSnapshot(folder, resumed.applied.index, state);
+  if (!loaded) return std::unexpected(loaded.error());
+  resumed.isLoaded = true;
+  resumed.isLoadUnsynced = state.machine().keepsState();
+  resumed.isStoreInDoubt = false;
+  return resumed;
+}
+
+wal::Result<Resumed> keepStore(const Directory& directory, const Log& log,
+                               const wal::EntryIndex& places, machine::ReplicatedState& state,
+                               Resumed resumed) {
+  resumed.applied = state.storedMark();
+  resumed.isLoadUnsynced = directory.has(FileKind::StoreLoading);
+  state.skipUpTo(resumed.applied.index);
+  const wal::Result<std::uint64_t> bytes =
+      replay(directory.folder(), log, places, log.baseIndex(), resumed.applied.index, state);
+  if (!bytes) return std::unexpected(bytes.error());
+  resumed.logBytes = *bytes;
+  const wal::Result<> restored = ReplyFile::restore(directory, state);
+  return restored ? wal::Result<Resumed>(resumed) : std::unexpected(restored.error());
 }
 
 }  // namespace
+}  // namespace resuming
 
 // The identity is a secret, and a mark gets into backups. So the mark tells only a half of it.
 Mark markOf(const Roster& roster, Index index, Term term) {
@@ -89,35 +112,34 @@ Mark markOf(const Roster& roster, Index index, Term term) {
 wal::Result<Resumed> resume(const Directory& directory, const Roster& roster, const Log& log,
                             const wal::EntryIndex& places, machine::ReplicatedState& state,
                             const Occasion& occasion) {
-  using enum StoreVerdict::Action;
-  state.hasBegunAsNew = roster.self.id != ServerId{0} && !isRecoveredCluster(roster.cluster);
+  using enum resuming::Found;
   wal::Folder& folder = directory.folder();
-  Resumed resumed{markOf(roster, log.baseIndex(), log.baseTerm())};
-  resumed.isStoreInDoubt = hasFailedSync(directory, state.machine());
-  const auto action =
-      decide(folder, factsOf(directory, roster, log, state, occasion), state, occasion, resumed);
-  if (!action) return std::unexpected(action.error());
-  resumed.isFirstState = *action == Found;
-  if (*action == CopyAndLoad || *action == CopyAndBegin) {
-    const wal::Result<> copied = copyStore(folder, state.machine(), occasion.onUncopied);
-    if (!copied) return std::unexpected(copied.error());
+  Resumed resumed{.applied = markOf(roster, log.baseIndex(), log.baseTerm()),
+                  .isStoreInDoubt = hasFailedSync(directory, state.machine()),
+                  .restsOnSeed = restsOnSeed(directory, log, state.machine())};
+  const Mark mark = state.storedMark();
+  const resuming::Found found = resuming::lookAt(state, directory, roster, log);
+  // A founder may have crashed while it adopted its data.
+  const bool hasOwnData = (found == OtherData && mark == Mark()) || mark == firstMarkOf(roster);
+  resumed.isFirstState = occasion.isLoneFounder && hasOwnData;
+  if (resumed.isFirstState) return resumed;
+  if (log.baseIndex() != Index{0}) {
+    const auto size = readSnapshot(folder, log.baseIndex(), state, SnapshotPart::Header);
+    if (!size) return std::unexpected(size.error());
+    resumed.snapshotBytes = *size;
+    resumed.isSnapshotWhole = !state.hasReadBareHeader;
   }
-  if (*action == CopyAndLoad || *action == Load) {
-    if (const auto kept = keepOwedCopy(folder, state.machine(), occasion.onUncopied); !kept)
-      return std::unexpected(kept.error());
-    const auto loaded = readSnapshot(folder, log.baseIndex(), state);
-    if (!loaded) return std::unexpected(loaded.error());
-    resumed.isRewritten = std::exchange(resumed.isStoreInDoubt, false);
+  if (const std::string why = whyRefused(found, mark, log, resumed, occasion.names); !why.empty()) {
+    return std::unexpected(
+        wal::Error(wal::Error::Code::Refused,
+                   std::format("{}: the state machine's store {}. Its data is untouched.",
+                               folder.pathOf(""), why)));
   }
-  if (*action != Resume) return resumed;
-  const Mark stored = state.storedMark();
-  state.skipUpTo(stored.index);
-  const wal::Result<std::uint64_t> bytes =
-      replay(folder, log, places, log.baseIndex(), stored.index, state);
-  if (!bytes) return std::unexpected(bytes.error());
-  resumed.applied = stored;
-  resumed.logBytes = *bytes;
-  return resumed;
+  const bool mustRewrite =
+      resumed.isStoreInDoubt && hasRoomToRewrite(occasion.disk, resumed.snapshotBytes);
+  if (resumed.isSnapshotWhole && (found != InLog || mustRewrite))
+    return resuming::loadSnapshot(folder, state, resumed);
+  return found == InLog ? resuming::keepStore(directory, log, places, state, resumed) : resumed;
 }
 
 wal::Result<std::uint64_t> replay(wal::Folder& folder, const Log& log,

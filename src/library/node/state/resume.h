@@ -3,9 +3,10 @@
 #include <cstdint>
 
 #include "machine/replicated.h"
+#include "node/directory/directory.h"
 #include "node/host.h"
 #include "node/members/roster.h"
-#include "node/state/store_copy.h"
+#include "node/settings.h"
 #include "raft/log.h"
 #include "wal/entry_index.h"
 #include "wal/folder.h"
@@ -18,23 +19,24 @@ struct Resumed {
   std::uint64_t logBytes = 0;    // the size of the entries from the snapshot to `applied`
   bool isSnapshotWhole = false;  // false for a bare header
   bool isStoreInDoubt = false;   // a sync has failed, and no load has written the store anew
-  bool isRewritten = false;      // a sync has failed, and a load has done so
+  bool isLoaded = false;         // the state comes from the snapshot
+  bool isLoadUnsynced = false;   // the store has FileKind::StoreLoading
+  bool restsOnSeed = false;      // see first_state.h
   bool isFirstState = false;     // the start must call saveFirstState()
 };
 
 // Who resumes.
 struct Occasion {
-  const Settings* start = nullptr;  // null in a recovery
-  bool isNewFounder = false;
+  OptionNames names = {};
+  bool isLoneFounder = false;  // of a cluster that has had no election
   DiskUsage disk = {};
-  OnUncopied onUncopied = [](const std::string&) {};
 };
 
 // The mark of that entry at this member.
 Mark markOf(const Roster& roster, Index index, Term term);
 
-// Does with the store what judgeStore() says. If that keeps its state, only the sessions, the time,
-// the version and the members are replayed. It commits nothing.
+// Loads the snapshot, or keeps the store, or refuses it. If the store stays, only the sessions, the
+// clients, the time, the version and the members are replayed. It commits nothing.
 wal::Result<Resumed> resume(const Directory& directory, const Roster& roster, const Log& log,
                             const wal::EntryIndex& places, machine::ReplicatedState& state,
                             const Occasion& occasion);

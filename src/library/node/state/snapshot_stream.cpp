@@ -4,10 +4,9 @@
 #include <format>
 #include <utility>
 
-#include "node/state/ambiguous_load.h"
+#include "node/limits.h"
 #include "node/state/store_files.h"
 #include "node/words.h"
-#include "raft/random.h"
 #include "wal/format.h"
 #include "wal/snapshot_file.h"
 
@@ -17,18 +16,18 @@ namespace {
 
 class FileSink final : public SnapshotSink {
  public:
-  explicit FileSink(wal::SnapshotWriter& writer) : writer_(writer) {}
+  FileSink(wal::SnapshotWriter& writer, std::string* copy) : writer_(writer), copy_(copy) {}
   void write(std::string_view bytes) override {
     if (result_) result_ = writer_.write(bytes);
-    if (!bytes.empty()) ++pieces_;
+    if (copy_ != nullptr && copy_->size() + bytes.size() > maxTriedBytes)
+      std::string().swap(*std::exchange(copy_, nullptr));
+    if (copy_ != nullptr) copy_->append(bytes);
   }
-  // The first piece is the header of the ReplicatedState.
-  bool hasMachinesBytes() const { return pieces_ > 1; }
   const wal::Result<>& result() const { return result_; }
 
  private:
   wal::SnapshotWriter& writer_;
-  std::uint64_t pieces_ = 0;
+  std::string* copy_;
   wal::Result<> result_ = {};
 };
 
@@ -69,20 +68,6 @@ class FileSource final : public SnapshotSource {
   wal::Result<> result_ = {};
 };
 
-// A store refuses an ambiguous snapshot: its next commit would hide the ambiguity from each later
-// start.
-wal::Result<bool> loadStore(wal::Folder& folder, wal::BlockReader& reader,
-                            machine::ReplicatedState& state) {
-  wal::Result<Directory> directory = Directory::list(folder);
-  if (!directory) return std::unexpected(directory.error());
-  wal::Result<bool> hasWorked = true;
-  const wal::Result<bool> isLoaded = loadBlocks(reader, [&](SnapshotSource& source) {
-    hasWorked = recordLoad(*directory, state, [&] { return state.load(source); });
-    return hasWorked.value_or(false) && !source.isAmbiguous;
-  });
-  return hasWorked ? isLoaded : hasWorked;
-}
-
 wal::Result<bool> loadPart(wal::Folder& folder, wal::BlockReader& reader,
                            machine::ReplicatedState& state, SnapshotPart part) {
   if (part == SnapshotPart::Header) {
@@ -91,43 +76,23 @@ wal::Result<bool> loadPart(wal::Folder& folder, wal::BlockReader& reader,
     if (!source.result()) return std::unexpected(source.result().error());
     return isLoaded;
   }
-  if (state.machine().keepsState()) return loadStore(folder, reader, state);
-  const LoadCalls calls{[&](SnapshotSink& sink) { state.save(sink); },
-                        [&](SnapshotSource& source) { return state.load(source); },
-                        [&] { state.resetMachine(); }, [&] { return state.isUntouched(); }};
-  wal::Result<bool> hasWorked = true;
-  const wal::Result<bool> isLoaded = loadBlocks(reader, [&](SnapshotSource& source) {
-    return calls.load(source) && (hasWorked = hasLoadWorked(source, reader, calls)).has_value();
+  return loadBlocks(reader, [&](SnapshotSource& source) {
+    bool isLoaded = false;
+    recordIfThrows(folder, state.machine(), [&] { isLoaded = state.load(source); });
+    return isLoaded;
   });
-  state.isDoubtful = !hasWorked.value_or(false);
-  return hasWorked ? isLoaded : hasWorked;
 }
 
 }  // namespace
 
-void ByteSum::write(std::string_view bytes) {
-  for (const char byte : bytes) value += hashWith(1, static_cast<std::uint8_t>(byte));
-}
-
-wal::Error doubtfulLoad() {
-  return {wal::Error::Code::Refused,
-          "The state machine's load() has returned a positive number or an object, which may "
-          "mean an error, and save() does not give the loaded bytes. So the stored data stays as "
-          "it is. "
-          "Let load() return a bool, and try again."};
-}
-
 wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::uint32_t blockBytes,
-                                        const machine::Machine::Frozen& save, IfEmpty ifEmpty,
-                                        bool* hasMachinesBytes) {
+                                        const machine::Machine::Frozen& save, std::string* copy) {
   const auto writer = wal::SnapshotWriter::create(folder, index, "saved", blockBytes);
   if (!writer) return std::unexpected(writer.error());
-  FileSink sink(**writer);
+  FileSink sink(**writer, copy);
   save(sink);
   if (sink.isCorrupt) return std::unexpected(corruptState());
   if (!sink.result()) return std::unexpected(sink.result().error());
-  if (hasMachinesBytes != nullptr) *hasMachinesBytes = sink.hasMachinesBytes();
-  if (ifEmpty == IfEmpty::Discard && !sink.hasMachinesBytes()) return 0;
   return (*writer)->finish();
 }
 
@@ -158,8 +123,13 @@ wal::Result<bool> loadBlocks(wal::BlockReader& reader,
     if (!block) return std::unexpected(block.error());
   }
   FileSource source(reader);
-  const bool isLoaded = load(source);
+  bool isLoaded = false;
+  const std::string breach = machine::breachOf([&] { isLoaded = load(source); });
   if (!source.result()) return std::unexpected(source.result().error());
+  if (!breach.empty()) {
+    return std::unexpected(wal::Error(wal::Error::Code::Refused,
+                                      std::format("{} is intact. {}", reader.path(), breach)));
+  }
   if (source.isCorrupt) return wal::damage(reader.path(), 0, "its data does not match its digest");
   return isLoaded;
 }

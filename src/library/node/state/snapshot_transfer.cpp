@@ -57,8 +57,22 @@ void SnapshotTransfers::requestBlocks(LinkId link) {
   fetch_->link = link;
   fetch_->hasDroppedRequest = false;
   fetch_->lastProgressAt = host_.now();
-  for (auto number = fetch_->received; number < fetch_->written + window_; ++number)
-    links_.send(link, BlockRequest{fetch_->index, number});
+  fetch_->requested = fetch_->received;
+  fillWindow(UINT64_MAX);
+}
+
+// The window is twice what has arrived in half a timeout. So it grows in each round trip until the
+// link is full. A member lengthens its timeout beyond two round trips.
+void SnapshotTransfers::fillWindow(std::uint64_t blocks) {
+  std::deque<Time>& recent = fetch_->writtenAt;
+  const Time since = host_.now() - server_.settings.electionTimeoutMin / 2;
+  while (!recent.empty() && (recent.front() < since || recent.size() > maxWindow_))
+    recent.pop_front();
+  const std::uint64_t window = std::min(maxWindow_, minBlocksInFlight + 2 * recent.size());
+  std::uint64_t& next = fetch_->requested;
+  for (next = std::max(next, fetch_->received); next < std::min(blocks, fetch_->written + window);
+       ++next)
+    links_.send(fetch_->link, BlockRequest{fetch_->index, next});
 }
 
 void SnapshotTransfers::onLargeFrame(LinkId link) {
@@ -71,7 +85,7 @@ void SnapshotTransfers::receive(LinkId link, const BlockResponse& block) {
   fetch_->hasDroppedRequest |= block.number == requestDropped;
   // The leader takes a request for the first block for a new beginning, also of a replaced file.
   if (block.blocks == 0 || (block.number == 0 && fetch_->received != 0)) return endFetch();
-  const bool isRequested = block.number < fetch_->written + window_;
+  const bool isRequested = block.number < fetch_->written + maxWindow_;
   if (block.number != fetch_->received || block.number >= block.blocks || !isRequested) return;
   const bool isLast = ++fetch_->received == block.blocks;
   if (isLast) provenance_.onFinishing();
@@ -120,9 +134,8 @@ void SnapshotTransfers::onBlockWritten(const wal::Result<>& result, std::uint64_
     return endFetch();
   }
   fetch_->lastProgressAt = host_.now();
-  const std::uint64_t next = fetch_->written++ + window_;
-  if (next < blocks) links_.send(fetch_->link, BlockRequest{fetch_->index, next});
-  if (fetch_->written < blocks) return;
+  fetch_->writtenAt.push_back(host_.now());
+  if (++fetch_->written < blocks) return fillWindow(blocks);
   hasFailedToStore_ = false;
   const Envelope install = fetch_->install;
   endFetch();
@@ -163,6 +176,7 @@ void SnapshotTransfers::receive(LinkId link, const BlockRequest& request) {
   if (pendingReads_ == host_.budgets().pendingBlockReads)
     return links_.send(link, BlockResponse{request.snapshot, requestDropped, 1});
   ++pendingReads_;
+  if (request.number >= minBlocksInFlight) host_.widen(link);
   if (request.snapshot == replaced_ && request.number == 0) begunAgain_.insert(link);
   const auto block = std::make_shared<wal::Result<ReadBlock>>();
   const auto then = [this, link, request, block] {

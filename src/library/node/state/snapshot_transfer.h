@@ -1,11 +1,13 @@
 // Transfers snapshot files from a leader to a follower.
 //
 // The core's snapshots have no bytes: their index names a file. A follower holds an InstallSnapshot
-// back until it has fetched that file, block by block. It asks for a few blocks at a time, so
-// neither side needs much memory, and heartbeats pass between them. A fetch that loses its
+// back until it has fetched that file, block by block. It asks for as many blocks at a time as
+// the link carries in an election timeout, up to a limit. So neither side needs much memory, a far
+// link stays full, and heartbeats pass between the blocks on a slow one. A fetch that loses its
 // connection resumes on the next one to that leader.
 #pragma once
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <set>
@@ -79,11 +81,14 @@ class SnapshotTransfers {
     Index index;
     Time lastProgressAt;
     std::shared_ptr<File> file = std::make_shared<File>();
-    std::uint64_t received = 0;  // blocks
+    std::uint64_t requested = 0;  // blocks
+    std::uint64_t received = 0;
     std::uint64_t written = 0;
+    std::deque<Time> writtenAt = {};  // of the recent ones
     bool hasDroppedRequest = false;
   };
   void requestBlocks(LinkId link);
+  void fillWindow(std::uint64_t blocks);
   void write(File& file, Index index, const std::string& bytes, bool isLast);
   void onBlockWritten(const wal::Result<>& result, std::uint64_t blocks);
   void endFetch();
@@ -95,7 +100,7 @@ class SnapshotTransfers {
   Links& links_;
   Alarms& alarms_;
   Callbacks callbacks_;
-  const std::uint64_t window_ = host_.budgets().blocksInFlight;
+  const std::uint64_t maxWindow_ = host_.budgets().blocksInFlight;
   std::unique_ptr<Fetch> fetch_ = {};
   Time fetchNotBefore_ = {};
   bool hasFailedToStore_ = false;    // since the last complete fetch; retries are not logged

@@ -1,7 +1,5 @@
 #include "node/state/store_files.h"
 
-#include <tuple>
-
 #include "node/state/snapshot_stream.h"
 #include "wal/format.h"
 
@@ -46,7 +44,7 @@ wal::Result<> syncWithoutHeader(wal::Folder& folder, machine::ReplicatedState& s
   recordIfThrows(folder, state.machine(), [&] { state.sync(mark); });
   wal::Result<> ended = folder.remove(preparedRecord());  // first, so that nobody publishes it
   if (ended) ended = setMarker(folder, FileKind::StoreFailed, false);
-  return ended ? setMarker(folder, FileKind::StoreMarked) : ended;
+  return ended ? setMarker(folder, FileKind::StoreLoading, false) : ended;
 }
 
 wal::Result<std::uint64_t> syncStore(wal::Folder& folder, machine::ReplicatedState& state,
@@ -59,7 +57,7 @@ wal::Result<std::uint64_t> syncStore(wal::Folder& folder, machine::ReplicatedSta
 
 void recordIfThrows(wal::Folder& folder, const machine::Machine& machine,
                     const std::function<void()>& write) {
-  if (!machine.syncs()) return write();
+  if (!machine.keepsState()) return write();
   RecordUnlessDone record(folder);
   write();
   record.isDone = true;
@@ -71,49 +69,21 @@ void commitStore(wal::Folder& folder, machine::ReplicatedState& state, const Mar
 
 void recordHangingSync(wal::Folder& folder) { becomesRecord(folder, preparedRecord()); }
 
-wal::Result<> prepareForFailedSync(Directory& directory, const machine::Machine& machine) {
+wal::Result<> prepareForFailedSync(Directory& directory) {
   if (wal::Result<> removed = directory.folder().remove(preparedRecord()); !removed) return removed;
-  return machine.syncs() ? directory.setMarker(FileKind::StoreSpare) : wal::Result<>();
+  return directory.setMarker(FileKind::StoreSpare);
 }
 
 bool hasFailedSync(const Directory& directory, const machine::Machine& machine) {
-  return machine.syncs() && directory.has(FileKind::StoreFailed);
+  return machine.keepsState() && directory.has(FileKind::StoreFailed);
 }
 
 bool hasRoomToRewrite(const DiskUsage& disk, std::uint64_t snapshotBytes) {
   return disk.totalBytes == 0 || disk.freeBytes >= copiesInARewrite * snapshotBytes;
 }
 
-// If the marker outlived a load, a start would refuse the loaded data as foreign. Its absence only
-// turns a refusal into a copy, so a failure to set it is no error.
-wal::Result<bool> recordLoad(Directory& directory, const machine::ReplicatedState& state,
-                             const std::function<bool()>& load) {
-  const bool wasMarked = directory.has(FileKind::StoreMarked);
-  // An earlier try may have ended between the removal and its sync.
-  wal::Result<> removed =
-      wasMarked ? directory.setMarker(FileKind::StoreMarked, false) : directory.folder().sync();
-  if (!removed) {  // a failed sync names only the directory
-    removed.error().path = directory.folder().pathOf(fileName(FileKind::StoreMarked));
-    return std::unexpected(removed.error());
-  }
-  bool isLoaded = false;
-  recordIfThrows(directory.folder(), state.machine(), [&] { isLoaded = load(); });
-  if (wasMarked && isLoaded && state.storedMark() != Mark())
-    std::ignore = directory.setMarker(FileKind::StoreMarked);
-  return isLoaded;
-}
-
-bool isAboutStoreMarked(const wal::Folder& folder, const wal::Error& error) {
-  return error.path == folder.pathOf(fileName(FileKind::StoreMarked));
-}
-
-wal::Result<> recordFirstStore(Directory& directory, std::uint64_t hash) {
-  return directory.replaceMarker(wal::numberedName(fileName(FileKind::StoreFirst), hash));
-}
-
-std::optional<std::uint64_t> firstStoreIn(const Directory& directory) {
-  const std::vector<std::string> names = directory.namesOf(FileKind::StoreFirst);
-  return names.empty() ? std::nullopt : wal::numberInName(fileName(FileKind::StoreFirst), names[0]);
+wal::Result<> recordLoad(wal::Folder& folder, const machine::Machine& machine) {
+  return machine.keepsState() ? setMarker(folder, FileKind::StoreLoading) : wal::Result<>();
 }
 
 }  // namespace raft::node

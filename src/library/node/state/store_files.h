@@ -2,7 +2,6 @@
 #pragma once
 #include <cstdint>
 #include <functional>
-#include <optional>
 
 #include "machine/replicated.h"
 #include "node/directory/directory.h"
@@ -10,8 +9,8 @@
 
 namespace raft::node {
 
-// Syncs the store, and removes the record of a failed sync. If hasFailedSync(), load() must have
-// written the store anew. An exception from sync() passes.
+// Syncs the store, and removes the records of a failed sync and of a load. If hasFailedSync(),
+// load() must have written the store anew. An exception from sync() passes.
 wal::Result<> syncWithoutHeader(wal::Folder& folder, machine::ReplicatedState& state,
                                 const Mark& mark);
 // Does that, and saves a bare header of that mark. Returns its size.
@@ -25,7 +24,7 @@ void commitStore(wal::Folder& folder, machine::ReplicatedState& state, const Mar
 // A running sync counts as failed until it succeeds. Any thread may call this.
 void recordHangingSync(wal::Folder& folder);
 // For a start. Removes what a kill within a sync has left, and sets FileKind::StoreSpare.
-wal::Result<> prepareForFailedSync(Directory& directory, const machine::Machine& machine);
+wal::Result<> prepareForFailedSync(Directory& directory);
 // Whether the last sync() has failed, or may have. The store's data may then be in the page cache
 // alone, whatever later syncs say. So only a whole snapshot may replace the log.
 bool hasFailedSync(const Directory& directory, const machine::Machine& machine);
@@ -35,16 +34,8 @@ constexpr std::uint64_t copiesInARewrite = 3;
 // Whether load() is likely to find room to write a store of that size anew.
 bool hasRoomToRewrite(const DiskUsage& disk, std::uint64_t snapshotBytes);
 
-// Runs `load` within recordIfThrows(), and keeps FileKind::StoreMarked right. Returns what `load`
-// returns, or an error if it has not run.
-wal::Result<bool> recordLoad(Directory& directory, const machine::ReplicatedState& state,
-                             const std::function<bool()>& load);
-// True for each error of recordLoad().
-bool isAboutStoreMarked(const wal::Folder& folder, const wal::Error& error);
-
-constexpr std::uint64_t hashOfNoData = 1;  // stands for each store whose hasData() is false
-// The hash of what the store had before its first mark.
-wal::Result<> recordFirstStore(Directory& directory, std::uint64_t hash);
-std::optional<std::uint64_t> firstStoreIn(const Directory& directory);
+// Call it before a load into a store. Until the next sync, a start takes any data in the store for
+// that of a snapshot: a load may replace the mark, too, and a crash may keep only a part of it.
+wal::Result<> recordLoad(wal::Folder& folder, const machine::Machine& machine);
 
 }  // namespace raft::node

@@ -8,7 +8,7 @@
 namespace raft::node::store_files_test {
 namespace {
 
-using Class = simulator::Syncing<simulator::OnDisk<simulator::Store>>;
+using Class = simulator::OnDisk<simulator::Store>;
 
 struct FailedSync : testing::Test {
   bool isRecorded() { return hasFailedSync(Directory::list(folder).value(), machine); }
@@ -40,7 +40,7 @@ TEST_F(FailedSync, AnExceptionFromCommitCountsDespiteAFailingDisk) {
 
 TEST_F(FailedSync, AnExceptionFromCommitCountsOnADiskWithoutRoomForAFile) {
   Directory directory = Directory::list(folder).value();
-  ASSERT_TRUE(prepareForFailedSync(directory, machine));
+  ASSERT_TRUE(prepareForFailedSync(directory));
   folder.setCapacity(0, folder.files().size());
   file.onCall = [](simulator::StoreCall) { throw std::runtime_error("a checkpoint has failed"); };
   EXPECT_ANY_THROW(commitStore(folder, state, Mark()));
@@ -48,21 +48,13 @@ TEST_F(FailedSync, AnExceptionFromCommitCountsOnADiskWithoutRoomForAFile) {
 }
 
 TEST_F(FailedSync, OfTheDirectoryLetsNoLoadBeginAlsoAtTheNextTry) {
-  ASSERT_TRUE(setMarker(folder, FileKind::StoreMarked) && folder.sync());
-  int loads = 0;
-  const auto tryLoad = [&] {
-    Directory directory = Directory::list(folder).value();
-    return recordLoad(directory, state, [&] { return ++loads != 0; });
-  };
   for (int tries = 0; tries < 2; ++tries) {
     folder.failNextSync();
-    const wal::Result<bool> refused = tryLoad();
-    EXPECT_TRUE(!refused && isAboutStoreMarked(folder, refused.error()));
+    EXPECT_FALSE(recordLoad(folder, machine));
   }
-  EXPECT_EQ(tryLoad(), true);
-  EXPECT_EQ(loads, 1);
+  EXPECT_TRUE(recordLoad(folder, machine));
   folder.crash();
-  EXPECT_FALSE(folder.files().contains(fileName(FileKind::StoreMarked)));
+  EXPECT_TRUE(folder.files().contains(fileName(FileKind::StoreLoading)));
 }
 
 }  // namespace

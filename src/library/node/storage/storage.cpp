@@ -119,10 +119,10 @@ void Storage::watchDisk() {
   watchUnreadable();
   if (!node_.isActive()) return;
   space.tick();
-  // No snapshot shows the size of a store that syncs, so it may be all that the disk holds.
+  // No snapshot shows the size of a store, so it may be all that the disk holds.
   const DiskUsage disk = host_.diskUsage();
   const std::uint64_t used = disk.totalBytes - std::min(disk.totalBytes, disk.freeBytes);
-  stalls_.tick(applier_.state().machine().syncs() ? used : space.dataBytes());
+  stalls_.tick(applier_.keepsState() ? used : space.dataBytes());
   using enum event::DiskFailed::Operation;
   event::DiskFailed failed{StoreSnapshot, transfers.storeProblem(applier_.lastApplied())};
   if (failed.cause.empty()) failed = {SaveSnapshot, applier_.saveProblem()};

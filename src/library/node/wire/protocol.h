@@ -21,8 +21,9 @@ namespace raft::node {
 using machine::MemberRecord;
 using raft::operator==;
 
-constexpr std::uint32_t protocolVersion = 9;
-constexpr std::uint32_t oldestProtocolVersion = 9;  // that of release 0.17.0
+constexpr std::uint32_t protocolVersion = 10;
+constexpr std::uint32_t firstProtocolWithClients = 10;  // its members apply a machine::ClientBatch
+constexpr std::uint32_t oldestProtocolVersion = 9;      // that of release 0.17.0
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -203,7 +204,7 @@ struct CommitReport {  // precedes an InstallSnapshot of that term (node/identit
   Term term = 0;
   std::vector<wal::EntryId> entries = {};
 };
-struct FirstStore {  // see node/identity/founder_check.h
+struct FirstStore {  // only a member of 0.17.0 sends it
   std::uint64_t hash = 0;
   bool isSeed = false;
   bool needsSnapshot = false;

@@ -24,6 +24,9 @@ class CheckedStore final : public machine::Machine {
   std::optional<std::uint64_t> digest() const override { return store_.digest(); }
   MachineVersion knownVersion() const override { return store_.knownVersion(); }
   void onTimeSet(Duration from, Duration to) override;
+  void useFlags(const std::shared_ptr<machine::SaveFlags>& flags) override {
+    store_.useFlags(flags);
+  }
 
  private:
   machine::MachineOf<redis::Store> store_;

@@ -1,18 +1,20 @@
-// Gives SQL the time and the randomness of a command's Context, for database.h.
+// Gives SQL the time and the randomness of a command's Context.
 #pragma once
 #include <algorithm>
 #include <chrono>
+#include <ctime>
 #include <string>
 
-#include <raftlab/machine/state_machine.h>
-#include <raftlab/raft/random.h>
+#include "machine/state_machine.h"
+#include "raft/random.h"
+#include "sqlite/connection.h"
 
-#include "sqlite.h"
+namespace raft::sqlite {
 
 // Sets the time and the random numbers of SQL on this thread, while the object exists.
 class SqlContext {
  public:
-  explicit SqlContext(const raft::Context& context) : time_(context.time), random_{context.seed} {
+  explicit SqlContext(const Context& context) : time_(context.time), random_{context.seed} {
     current = this;
   }
   SqlContext(const SqlContext&) = delete;
@@ -26,6 +28,7 @@ class SqlContext {
     static const int registered = [] {
       vfs.zName = "raft";
       vfs.xCurrentTimeInt64 = now;
+      sqlite3_test_control(SQLITE_TESTCTRL_LOCALTIME_FAULT, 2, localTime);
       return sqlite3_vfs_register(&vfs, 0);
     }();
     Sqlite db(path, registered == SQLITE_OK ? vfs.zName : "missing");
@@ -47,6 +50,14 @@ class SqlContext {
     *julianMilliseconds = at1970 + (use().time_ / std::chrono::milliseconds(1));
     return SQLITE_OK;
   }
+  // Members may be in different time zones. SQLite has no other hook than this one, which serves
+  // all connections of the process.
+  static int localTime(const void* time, void* parts) {
+    const auto convert = current != nullptr ? ::gmtime_r : ::localtime_r;
+    return convert(static_cast<const std::time_t*>(time), static_cast<std::tm*>(parts)) == nullptr
+               ? 1
+               : 0;
+  }
   static void random(sqlite3_context* call, int, sqlite3_value**) {
     sqlite3_result_int64(call, static_cast<sqlite3_int64>(use().random_.next()));
   }
@@ -62,7 +73,9 @@ class SqlContext {
   }
 
   static inline thread_local SqlContext* current = nullptr;
-  raft::Duration time_;
-  raft::Random random_;
+  Duration time_;
+  Random random_;
   bool isUsed_ = false;
 };
+
+}  // namespace raft::sqlite

@@ -1,4 +1,4 @@
-// Runs a user's SQL, for database.h. Whatever would fail a later COMMIT, corrupt an index or differ
+// Runs a user's SQL. Whatever would fail a later COMMIT, corrupt an index or differ
 // between members is an error of that SQL.
 #pragma once
 #include <array>
@@ -6,12 +6,14 @@
 #include <utility>
 #include <vector>
 
-#include "sql_context.h"
-#include "sql_rules.h"
+#include "sqlite/sql_context.h"
+#include "sqlite/sql_rules.h"
+
+namespace raft::sqlite {
 
 class UserSql {
  public:
-  using Rows = std::expected<std::string, std::string>;
+  using Reply = std::expected<std::string, std::string>;
 
   // For a new connection.
   static void restrict(const Sqlite& db) {
@@ -46,14 +48,14 @@ class UserSql {
     enforceKeys(false);  // none binds the mark
   }
 
-  Rows run(const std::string& sql) {
+  Reply run(const std::string& sql) {
     return db_.attempt(sql, [this] { return afterStatement(); }, [this] { beforeStatement(); });
   }
   // After an error, the caller must roll back.
-  Rows execute(const raft::Context& context, const std::string& sql) {
+  Reply execute(const Context& context, const std::string& sql) {
     SqlContext current(context);
     sqlite3_set_last_insert_rowid(db_.get(), 0);
-    Rows rows = run(sql);
+    Reply rows = run(sql);
     if (isOf14() && SqlContext::isUsed())
       return std::unexpected("a function may differ between members; pass its value");
     if (hasLargestRowid_ && !isOf14()) return std::unexpected("the largest rowid is reserved");
@@ -84,9 +86,9 @@ class UserSql {
   void enforceKeys(bool isOn) const {
     sqlite3_db_config(db_.get(), SQLITE_DBCONFIG_ENABLE_FKEY, isOn ? 1 : 0, nullptr);
   }
-  Rows runTrusted(const std::string& sql) {
+  Reply runTrusted(const std::string& sql) {
     isTrusted_ = true;
-    Rows rows = db_.attempt(sql);
+    Reply rows = db_.attempt(sql);
     isTrusted_ = false;
     return rows;
   }
@@ -109,7 +111,7 @@ class UserSql {
   }
   // Counts rows whose parent table exists, but lacks their key. Nothing if a key has no index.
   std::optional<std::int64_t> countOrphans() {
-    const Rows count = runTrusted(
+    const Reply count = runTrusted(
         "SELECT count(*) FROM pragma_foreign_key_check "
         "WHERE parent COLLATE NOCASE IN (SELECT name FROM sqlite_master)");
     if (!count) return std::nullopt;
@@ -174,3 +176,5 @@ class UserSql {
   bool isInDoubt_ = false;
   bool hasLargestRowid_ = false;
 };
+
+}  // namespace raft::sqlite

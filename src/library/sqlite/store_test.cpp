@@ -1,14 +1,16 @@
 // What tests/runtime/database_test.py cannot arrange from outside.
-#include "database.h"
+#include "sqlite/store.h"
 
 #include <cstdlib>
 
 #include <gtest/gtest.h>
-#include <raftlab/runtime/check_machine.h>
 
+#include "runtime/check_machine.h"
+
+namespace raft::sqlite::store_test {
 namespace {
 
-struct Bytes final : raft::SnapshotSink, raft::SnapshotSource {
+struct Bytes final : SnapshotSink, SnapshotSource {
   void write(std::string_view bytes) override { all += bytes; }
   std::string_view read(std::uint64_t size) override {
     const std::string_view part = std::string_view(all).substr(at, size);
@@ -29,14 +31,15 @@ class Sql : public testing::Test {
   }
   void TearDown() override { std::filesystem::remove_all(folder); }
   std::string apply(const std::string& sql) { return db->apply(context, sql); }
-  Database& reopen() {
+  std::string query(const std::string& sql) const { return db->freeze().view.run(sql); }
+  Store& reopen() {
     db.reset();
-    return *(db = std::make_unique<Database>(folder + "/db"));
+    return *(db = std::make_unique<Store>(folder + "/db"));
   }
 
   std::string folder = testing::TempDir() + "raftlab-XXXXXX";
-  std::unique_ptr<Database> db;
-  raft::Context context = {.time = std::chrono::seconds(86'461), .seed = 1, .version = 2};
+  std::unique_ptr<Store> db;
+  Context context = {.time = std::chrono::seconds(86'461), .seed = 1, .version = 2};
 };
 
 // The next sync of the -wal file fails.
@@ -78,7 +81,8 @@ TEST_F(Sql, ACloseLeavesTheCommittedRowsInOneFile) {
   apply("INSERT INTO t VALUES(2)");
   db.reset();
   EXPECT_FALSE(std::filesystem::exists(folder + "/db-wal"));
-  EXPECT_EQ(reopen().query("SELECT n FROM t"), "1");
+  reopen();
+  EXPECT_EQ(query("SELECT n FROM t"), "1");
 }
 
 TEST_F(Sql, TheAttachedDatabaseStaysAndReservesNoColumnName) {
@@ -117,8 +121,8 @@ TEST_F(Sql, ABadCommandNeitherCommitsNorUndoesItsBatch) {
     EXPECT_TRUE(apply("INSERT INTO t VALUES(3);" + bad).starts_with("error: ")) << bad;
     EXPECT_EQ(apply("SELECT n FROM t"), "1 2") << bad;
   }
-  EXPECT_EQ(reopen().query("SELECT n FROM t"), "1");
-  EXPECT_ANY_THROW(db->query("SELECT 1; DELETE FROM t"));
+  reopen();
+  EXPECT_EQ(query("SELECT n FROM t"), "1");
 }
 
 TEST_F(Sql, AFrozenViewOutlivesItsObjectAndALoad) {
@@ -126,13 +130,13 @@ TEST_F(Sql, AFrozenViewOutlivesItsObjectAndALoad) {
   db->save(first);
   apply("INSERT INTO t VALUES(2)");
   db->commit({2, 1, 1});
-  const Database::Frozen frozen = db->freeze();
+  const Store::Frozen frozen = db->freeze();
   reopen().load(first);
-  EXPECT_EQ(db->query("SELECT n FROM t"), "1");
+  EXPECT_EQ(query("SELECT n FROM t"), "1");
   frozen.save(second);
   reopen().load(second);
   EXPECT_ANY_THROW(reopen().load(none));
-  EXPECT_EQ(db->query("SELECT n FROM t"), "1 2");
+  EXPECT_EQ(query("SELECT n FROM t"), "1 2");
   EXPECT_EQ(db->storedMark().bytes(), "2-1-1");
 }
 
@@ -161,7 +165,30 @@ TEST_F(Sql, NoSchemaFailsACommitOrCorruptsAnIndex) {
 TEST_F(Sql, AFileThatCannotBeReplicatedIsRefused) {
   Sqlite(folder + "/a").run("CREATE TABLE t(n); INSERT INTO t(rowid) VALUES(9223372036854775807)");
   Sqlite(folder + "/b").run("CREATE VIRTUAL TABLE t USING fts5(n)");
-  for (const char* name : {"/a", "/b"}) EXPECT_ANY_THROW(Database(folder + name).hasData());
+  for (const char* name : {"/a", "/b"}) EXPECT_ANY_THROW(Store(folder + name).hasData());
+}
+
+TEST_F(Sql, LocalTimeIsUtcInACommandAndNowhereElse) {
+  // NOLINTBEGIN(concurrency-mt-unsafe): no other thread runs
+  ::setenv("TZ", "EAST-2", 1);
+  ::tzset();
+  const std::string sql = "SELECT time(0, 'unixepoch', 'localtime')";
+  EXPECT_EQ(apply(sql), "00:00:00");
+  EXPECT_EQ(Sqlite(":memory:").run(sql), "02:00:00");
+  ::unsetenv("TZ");
+  // NOLINTEND(concurrency-mt-unsafe)
+}
+
+TEST_F(Sql, AViewOutlivesALoadIntoItsObject) {
+  Bytes first;
+  db->save(first);
+  apply("INSERT INTO t VALUES(2)");
+  db->commit({2, 1, 1});
+  const Store::Frozen frozen = db->freeze();
+  db->load(first);
+  db->commit({3, 1, 1});
+  EXPECT_EQ(query("SELECT n FROM t"), "1");
+  EXPECT_EQ(frozen.select("SELECT count(*) FROM t", {}), (Rows{{2}}));
 }
 
 TEST_F(Sql, RandomnessFollowsTheSeed) {
@@ -175,7 +202,7 @@ TEST_F(Sql, RandomnessFollowsTheSeed) {
 TEST_F(Sql, AFileWithOtherPagesAndAnotherEncodingHasDataAndCanBeLoaded) {
   Sqlite(folder + "/old")
       .run("PRAGMA page_size=1024; PRAGMA encoding='UTF-16'; CREATE TABLE t AS SELECT 'old' AS n");
-  const Database old(folder + "/old");
+  const Store old(folder + "/old");
   EXPECT_TRUE(old.hasData());
   Bytes bytes;
   old.save(bytes);
@@ -186,7 +213,7 @@ TEST_F(Sql, AFileWithOtherPagesAndAnotherEncodingHasDataAndCanBeLoaded) {
 }
 
 TEST_F(Sql, AFailedSaveLeavesNoFile) {
-  struct Full final : raft::SnapshotSink {
+  struct Full final : SnapshotSink {
     void write(std::string_view) override { throw std::runtime_error("full"); }
   } full;
   EXPECT_ANY_THROW(db->save(full));
@@ -262,12 +289,12 @@ TEST_F(Sql, ADeletedFileGivesNoReplyAndNoSnapshot) {
   }
 }
 
-TEST(Database, KeepsAllRules) {
+TEST(Store, KeepsAllRules) {
   const auto make = [](const std::string& directory) {
     std::ofstream(directory + "/db.release") << "0.15.0";
-    return Database(directory + "/db");
+    return Store(directory + "/db");
   };
-  const auto next = [](raft::Random& random) -> std::string {
+  const auto next = [](Random& random) -> std::string {
     const std::string key = std::to_string(random.below(20));
     switch (random.below(6)) {
       case 0: return "CREATE TABLE t(k PRIMARY KEY, v, at DEFAULT CURRENT_TIMESTAMP)";
@@ -277,7 +304,7 @@ TEST(Database, KeepsAllRules) {
       default: return "SELECT * FROM t";
     }
   };
-  const raft::Result<> checked = raft::checkMachine<Database>(make, next, 1);
+  const Result<> checked = checkMachine<Store>(make, next, 1);
   EXPECT_TRUE(checked) << checked.error().message;
 }
 
@@ -289,3 +316,4 @@ TEST_F(Sql, ADamagedFileThrowsAndGivesNoReply) {
 }
 
 }  // namespace
+}  // namespace raft::sqlite::store_test

@@ -1,31 +1,34 @@
 // A state machine that keeps its state in SQLite (docs/database.md). A command is SQL.
+// Programs use it through database.h.
 #pragma once
 #include <filesystem>
 #include <fstream>
 #include <mutex>
+#include <span>
 #include <tuple>
 #include <utility>
 #include <vector>
 
-#include <raftlab/machine/mark.h>
-#include <raftlab/machine/state_machine.h>
+#include "machine/mark.h"
+#include "machine/state_machine.h"
+#include "sqlite/user_sql.h"
 
-#include "user_sql.h"
+namespace raft::sqlite {
 
-class Database {
+class Store {
  public:
   static constexpr std::uint32_t machineVersion = 2;
 
-  explicit Database(const std::string& path) : path_(path), note_(path), db_(open(path)) {
+  explicit Store(const std::string& path) : path_(path), note_(path), db_(open(path)) {
     note_.append("");
     for (const char* ending : {".saving", ".loading"}) std::filesystem::remove(path + ending);
   }
 
-  std::string apply(const raft::Context& context, std::string_view command) {
+  std::string apply(const Context& context, std::string_view command) {
     db_.requireFiles();
     const std::string sql(command);
     const SqlRules rules = context.version < 2 ? oldRules(context, sql) : SqlRules::Version2;
-    const UserSql::Rows rows = begin(context, sql, rules).rows;
+    const UserSql::Reply rows = begin(context, sql, rules).rows;
     if (rows) {
       uncommitted_.emplace_back(context, sql, rules);
       db_.run("RELEASE command");
@@ -34,29 +37,31 @@ class Database {
     }
     return rows ? *rows : "error: " + rows.error();
   }
-  std::string query(const std::string& sql) const {
-    const auto rows = UserSql(freeze().view).run(sql);
-    return rows ? *rows : "error: " + rows.error();
-  }
 
   bool hasData() const {
-    UserSql::requireReplicable(db_);
+    if (storedMark() == Mark()) UserSql::requireReplicable(db_);
     return !db_.run("SELECT 1 FROM sqlite_master WHERE name != 'raft_mark'").empty();
   }
-  raft::Mark storedMark() const { return raft::Mark::fromBytes(db_.run(selectMark)); }
-  void commit(const raft::Mark& mark) {
+  Mark storedMark() const { return Mark::fromBytes(db_.run(selectMark)); }
+  void commit(const Mark& mark) {
     db_.run("UPDATE raft_mark SET bytes = '" + mark.bytes() + "'");
     if (db_.isInTransaction()) db_.run("COMMIT");
     uncommitted_.clear();
   }
-  void sync(const raft::Mark&) {
+  void sync(const Mark&) {
     db_.syncFiles();
     db_.requireFiles();
   }
 
   // A read transaction on a connection of its own. No later commit or load() changes what it sees.
   struct Frozen {
-    void save(raft::SnapshotSink& sink) const {
+    // Returns a mistake in the SQL. A failure of disk or memory throws.
+    std::expected<Rows, std::string> select(const std::string& sql,
+                                            std::span<const Value> parameters) const {
+      const UserSql guard(view);
+      return view.select(sql, parameters);
+    }
+    void save(SnapshotSink& sink) const {
       static std::mutex mutex;  // a snapshot and a backup may both want the file
       const std::lock_guard lock(mutex);
       const ScratchFile scratch{copy};
@@ -87,9 +92,9 @@ class Database {
     db_.requireFiles();  // so the view has opened the same files
     return frozen;
   }
-  void save(raft::SnapshotSink& sink) const { freeze().save(sink); }
+  void save(SnapshotSink& sink) const { freeze().save(sink); }
 
-  void load(raft::SnapshotSource& source) {
+  void load(SnapshotSource& source) {
     const ScratchFile scratch{path_ + ".loading"};
     std::ofstream file(scratch.path, std::ios::binary);
     while (source.left() > 0) file << source.read(pieceBytes);
@@ -114,12 +119,12 @@ class Database {
   };
 
   struct Outcome {
-    UserSql::Rows rows;
+    UserSql::Reply rows;
     std::vector<unsigned> changes;
     bool isInDoubt = false;
   };
   // Runs a command in a savepoint, which the caller must release or undo().
-  Outcome begin(const raft::Context& context, const std::string& sql, SqlRules rules) {
+  Outcome begin(const Context& context, const std::string& sql, SqlRules rules) {
     if (!db_.isInTransaction()) db_.run("BEGIN");
     db_.run("SAVEPOINT command");
     UserSql user(db_, rules);
@@ -135,7 +140,7 @@ class Database {
     }
   }
   // A command of an unknown release runs only if both releases agree on it.
-  SqlRules oldRules(const raft::Context& context, const std::string& sql) {
+  SqlRules oldRules(const Context& context, const std::string& sql) {
     const std::optional<SqlRules> known = note_.rulesOf(sql);
     if (known == SqlRules::Release15) return SqlRules::Release15;
     const Outcome of14 = begin(context, sql, SqlRules::Release14);
@@ -165,5 +170,7 @@ class Database {
   std::string path_;
   ReleaseNote note_;
   Sqlite db_;
-  std::vector<std::tuple<raft::Context, std::string, SqlRules>> uncommitted_;
+  std::vector<std::tuple<Context, std::string, SqlRules>> uncommitted_;
 };
+
+}  // namespace raft::sqlite

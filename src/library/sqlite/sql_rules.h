@@ -1,4 +1,4 @@
-// Which rules a command runs under, for database.h. A new class needs none of this.
+// Which rules a command runs under.
 //
 // Releases 0.14.0 and 0.15.0 both call their rules version 1, so a log does not tell them apart.
 // A note beside the database names the release. It is empty if neither has used the directory.
@@ -10,6 +10,8 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+
+namespace raft::sqlite {
 
 enum class SqlRules : std::uint8_t {
   Release14,  // no foreign keys, time, randomness or AUTOINCREMENT
@@ -57,3 +59,5 @@ struct ReleaseNote {
 
   std::string path;
 };
+
+}  // namespace raft::sqlite

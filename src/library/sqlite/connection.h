@@ -1,15 +1,27 @@
-// A connection to SQLite, for database.h. It knows nothing of replication.
+// A connection to SQLite. It knows nothing of replication.
 #pragma once
 #include <cerrno>
+#include <cstddef>
+#include <cstdint>
 #include <expected>
 #include <filesystem>
 #include <fstream>
 #include <functional>
 #include <memory>
+#include <span>
 #include <stdexcept>
 #include <string>
+#include <variant>
+#include <vector>
 
 #include <sqlite3.h>
+
+namespace raft::sqlite {
+
+using Blob = std::vector<std::byte>;
+// NULL, INTEGER, REAL, TEXT or BLOB.
+using Value = std::variant<std::nullptr_t, std::int64_t, double, std::string, Blob>;
+using Rows = std::vector<std::vector<Value>>;
 
 class Sqlite {
  public:
@@ -55,12 +67,14 @@ class Sqlite {
       code = runNext(rest, rows, beforeEach);
       if (code == SQLITE_OK && afterEach) code = afterEach();
     }
-    for (int each : {SQLITE_ERROR, SQLITE_CONSTRAINT, SQLITE_MISMATCH, SQLITE_TOOBIG, SQLITE_AUTH})
-      if (code == each) return std::unexpected(sqlite3_errmsg(get()));
+    if (isMistake(code)) return std::unexpected(sqlite3_errmsg(get()));
     if (code == SQLITE_FULL && errno == 0) return std::unexpected("AUTOINCREMENT has no id left");
     check(code);
     return rows.erase(0, 1);
   }
+  // Runs one statement that only reads. Mistakes and failures are as for attempt().
+  std::expected<Rows, std::string> select(const std::string& sql,
+                                          std::span<const Value> parameters) const;
   std::string run(const std::string& sql) const {
     const auto rows = attempt(sql);
     if (!rows) throw std::runtime_error(path_ + ": " + rows.error());
@@ -103,6 +117,10 @@ class Sqlite {
  private:
   static constexpr int pagesPerCheckpoint = 1000;  // as by default
 
+  static bool isMistake(int code) {
+    return code == SQLITE_ERROR || code == SQLITE_CONSTRAINT || code == SQLITE_MISMATCH ||
+           code == SQLITE_TOOBIG || code == SQLITE_AUTH;
+  }
   static std::string noteOf(sqlite3* db) {
     return std::string(sqlite3_db_filename(db, "main")) + ".sync-failed";
   }
@@ -152,3 +170,5 @@ class Sqlite {
   std::string path_;
   std::unique_ptr<sqlite3, int (*)(sqlite3*)> db_{nullptr, sqlite3_close};
 };
+
+}  // namespace raft::sqlite
