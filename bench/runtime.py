@@ -221,15 +221,19 @@ def far_transfer(program: pathlib.Path, mebibytes: int, table: Table) -> None:
         cluster.leader.ask("snapshot")
         before = cluster.leader.peak_bytes()
         standby = cluster.start(["standby"])
-        begin = time.monotonic()
         cluster.leader.ask(f"begin-add {cluster.addresses[3]}")
+        begin = time.monotonic()
+        standby.wait_until(lambda: standby.bytes_read_and_written()[1] > mebibytes * MIB // 2,
+                           "half of the snapshot")
+        middle = time.monotonic()
         standby.wait_until(lambda: bool(standby.ask("status")["snapshotIndex"]), "a snapshot")
         rate = mebibytes / (time.monotonic() - begin)
+        late_rate = mebibytes / 2 / (time.monotonic() - middle)
         standby.ask("writes")
         table.note = ("A new standby is 60 ms away. The time is from its addition until it has"
                       " the snapshot on disk.")
         table.add({"State": f"{mebibytes:,} MiB", "MiB/s": f"{rate:.0f}",
-                   "MiB per round trip": f"{rate * round_trip:.1f}",
+                   "MiB per round trip, second half": f"{late_rate * round_trip:.1f}",
                    "Leader's extra RSS": f"{(cluster.leader.peak_bytes() - before) / MIB:.0f} MiB",
                    "Standby's RSS - state": f"{standby.peak_bytes() / MIB - mebibytes:.0f} MiB"})
 

@@ -31,6 +31,15 @@ quietly python3 tests/run.py --program counter="$place/counter/build/counter" \
   tests/runtime/manual_test.py Counter
 quietly python3 tests/run.py --program bank="$place/build/bank" tests/runtime/bank_test.py Example
 
+# The database of docs/database.md.
+mkdir "$place/sql"
+cp examples/database.cpp "$place/sql/counter.cpp"
+block CMakeLists.txt | sed 's/runtime/sqlite/' >"$place/sql/CMakeLists.txt"
+quietly cmake -G Ninja -S "$place/sql" -B "$place/sql/build" -DCMAKE_CXX_COMPILER="$compiler" \
+  -DCMAKE_PREFIX_PATH="$place/installed" -DCMAKE_CXX_FLAGS="${CXXFLAGS:-}"
+quietly cmake --build "$place/sql/build"
+fails_with "usage: database" "$place/sql/build/counter"
+
 # Without C++23, the compiler names the cause and stops.
 "$compiler" -std=c++20 -fsyntax-only -I "$place/installed/include" examples/smallest_host.cpp \
   2>&1 | grep 'error:' >"$place/errors"

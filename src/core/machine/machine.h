@@ -54,6 +54,8 @@ class Machine {
   MachineVersion version = 1;
   // A save has met SnapshotSink::isCorrupt, so the member must stop. Only the loop uses this.
   mutable bool isCorrupt = false;
+  // Each view keeps this, so that no second object opens a store while the first exists.
+  std::shared_ptr<void> storeLock = {};
 };
 
 template <class M>
@@ -72,10 +74,11 @@ class MachineOf final : public Machine, Contract<M> {
   // What freeze() of the class returns. It keeps its object alive, also across a load.
   auto view() const {
     struct Held {
+      std::shared_ptr<void> lock;
       std::shared_ptr<M> owner;
       ViewOf<M> view;
     };
-    const std::shared_ptr<Held> held(new Held{state_, state_->freeze()});
+    const std::shared_ptr<Held> held(new Held{storeLock, state_, state_->freeze()});
     return std::shared_ptr<const ViewOf<M>>(held, &held->view);
   }
 
@@ -97,7 +100,7 @@ class MachineOf final : public Machine, Contract<M> {
       state_.reset(new M(make_()));
     }
     version = source.version;
-    hasCommands_ = false;
+    hasCommands_ = hasCommitted_ = false;
     const auto run = [this](SnapshotSource& from) { return loadFrom(from, *state_); };
     return check_->load(source, run, saveOf(*state_));
   }
@@ -134,7 +137,10 @@ class MachineOf final : public Machine, Contract<M> {
     return {};
   }
   void commit([[maybe_unused]] const Mark& mark) override {
-    if constexpr (KeepsState<M>) state_->commit(mark);
+    if constexpr (KeepsState<M>) {
+      state_->commit(mark);
+      if (!std::exchange(hasCommitted_, true)) checkStoredMark(state_->storedMark(), mark);
+    }
   }
   void sync([[maybe_unused]] const Mark& mark) override {
     if constexpr (KeepsState<M>) state_->sync(mark);
@@ -165,7 +171,9 @@ class MachineOf final : public Machine, Contract<M> {
   MachineVersion knownVersion_;
   const std::shared_ptr<SaveCheck> check_ = std::make_shared<SaveCheck>(traits(), saveOf(*state_));
   SaveCheck::Save viewOfNew_ = {};
-  bool hasCommands_ = false;  // since the object was made or loaded
+  // Since the object was made or loaded.
+  bool hasCommands_ = false;
+  bool hasCommitted_ = false;
 };
 
 }  // namespace raft::machine

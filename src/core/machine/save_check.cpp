@@ -15,6 +15,8 @@ namespace {
 // Each of these checks saves a new object on the event loop.
 constexpr std::uint64_t maxViewChecks = 16;
 constexpr std::uint64_t maxWatchedViewBytes = std::uint64_t{64} << 10;
+// A save that is about to end may do so: its last writes often come from a destructor.
+constexpr std::uint64_t maxLateWrites = 16;
 
 // A hash that ignores the order of the bytes, since a hash table saves its elements in any order.
 class ByteSum {
@@ -44,7 +46,7 @@ class WatchedSink final : public SnapshotSink {
     version = inForce;
   }
   void write(std::string_view bytes) override {
-    endIf(flags_);
+    if (flags_.isCancelled() && ++lateWrites_ > maxLateWrites) endIf(flags_);
     size += bytes.size();
     if (sums_) sum.add(bytes);
     if (target_ != nullptr) target_->write(bytes);
@@ -55,6 +57,7 @@ class WatchedSink final : public SnapshotSink {
 
  private:
   SnapshotSink* target_;
+  std::uint64_t lateWrites_ = 0;
   bool sums_;
   const SaveFlags& flags_;
 };
@@ -97,6 +100,14 @@ class BytesSource final : public SnapshotSource {
 
 }  // namespace
 }  // namespace save_check
+
+void checkStoredMark(const Mark& stored, const Mark& committed) {
+  if (stored == committed) return;
+  throw BrokenContract(std::format(
+      "After the state machine's commit() of the mark {}, its storedMark() gives {}. So a start "
+      "would apply commands twice. Let commit() store the mark with the data",
+      committed.bytes(), stored.bytes()));
+}
 
 SaveCheck::SaveCheck(const Class& traits, const Save& saveNew) : class_(traits) {
   if (!comparesSaves()) return;
@@ -162,7 +173,8 @@ bool SaveCheck::load(SnapshotSource& source, const Load& run, const Save& saveLo
 }
 
 void SaveCheck::tryLoad(std::string_view saved, MachineVersion version, const Load& run,
-                        const Save& saveLoaded, const Save& saveFirst, const std::function<bool()>& hasSameDigest) {
+                        const Save& saveLoaded, const Save& saveFirst,
+                        const std::function<bool()>& hasSameDigest) {
   save_check::ByteSum sum;
   sum.add(saved);
   save_check::WatchedSink again(nullptr, version, true, *flags);

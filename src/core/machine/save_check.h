@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "machine/mark.h"
 #include "machine/state_machine.h"
 
 namespace raft::machine {
@@ -29,11 +30,14 @@ struct MayBeStub : BrokenContract {
   using BrokenContract::BrokenContract;
 };
 
+// Throws a BrokenContract unless they are equal.
+void checkStoredMark(const Mark& stored, const Mark& committed);
+
 // What the saves and loads of one machine share. A host with threads must make these atomic.
 class SaveFlags {
  public:
   virtual ~SaveFlags() = default;
-  // Ends each running and later save or load with an exception, at its next write or read.
+  // Ends each running and later save or load with an exception from a write or read.
   virtual bool isCancelled() const { return false; }
   virtual bool hasShownState() const { return hasShownState_; }
   virtual void noteShownState() { hasShownState_ = true; }
@@ -62,7 +66,8 @@ class SaveCheck {
   bool load(SnapshotSource& source, const Load& run, const Save& saveLoaded);
   // For a second object. `hasSameDigest` compares it with the first.
   void tryLoad(std::string_view saved, MachineVersion version, const Load& run,
-               const Save& saveLoaded, const Save& saveFirst, const std::function<bool()>& hasSameDigest);
+               const Save& saveLoaded, const Save& saveFirst,
+               const std::function<bool()>& hasSameDigest);
   // Whether a new object is small enough for checkViewOfNew().
   bool watchesViews() const;
   // Call it after each command, with a view that was frozen before the first. It drops that after a

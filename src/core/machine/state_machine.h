@@ -28,7 +28,7 @@ class SnapshotSink {
  public:
   virtual ~SnapshotSink() = default;
   // Appends bytes. After a disk failure it drops them, and the snapshot is discarded. If the member
-  // stops, it throws to end the save: let that exception pass.
+  // stops, it throws to end the save: let that exception pass, so write in no destructor.
   virtual void write(std::string_view bytes) = 0;
 
   // The active version. Write its format, since a program that supports no higher one may load it.

@@ -114,8 +114,7 @@ class Backups::Job {
                    "The file has the old backup or the new one. " + published.error().message);
   }
 
-  // A first pass counts the bytes, since the header has their number. The sinks drop bytes and do
-  // not throw, because a program's save() need not expect that.
+  // A first pass counts the bytes, since the header has their number.
   Result<> encodeTo(wal::File& file) {
     CallbackSink counter([&](std::string_view bytes) { header_.size += bytes.size(); });
     state_(counter);

@@ -59,7 +59,7 @@ class Table {
     if (mistake_ == Mistake::NeverHasData) return false;
     return mistake_ == Mistake::HasDataAtFirst || !open_.values.empty();
   }
-  const Mark& storedMark() const { return disk_.mark; }
+  const Mark& storedMark() const { return open_.mark; }
   void commit(const Mark& mark) {
     if (mistake_ != Mistake::MarkOutsideTransaction) open_.mark = mark;
     if (mistake_ != Mistake::SyncsNothing && !writesAtSync) disk_ = open_;

@@ -1,9 +1,11 @@
 // Notices a class that brings its state from an earlier process, and has not said so.
 //
 // The log would be applied to that state a second time, at all members alike. So the first start
-// notes a hash of the new object, in the name of an empty file, and later ones compare.
+// notes a hash of what the new object saves, and its digest, in the names of empty files. Later
+// starts compare.
 #pragma once
 #include <format>
+#include <set>
 #include <string>
 
 #include "machine/machine.h"
@@ -13,34 +15,30 @@
 
 namespace raft::runtime {
 
-// Requires a new machine. Returns the name that the directory still lacks, or an empty one.
-inline Result<std::string> checkInitialState(wal::Folder& folder, const machine::Machine& machine) {
+// Requires a new machine. Returns the names that the directory still lacks.
+inline Result<std::set<std::string>> checkInitialState(wal::Folder& folder, const machine::Machine& machine) {
   if (!machine.hashOfNew()) return {};
   const std::string prefix =
       std::format("{}{}-", node::fileName(node::FileKind::Initial), machine.knownVersion());
-  const std::string own = std::format("{}{}", prefix, machine.hashOfNew().value_or(0));
+  std::set<std::string> lacking;
+  for (const std::optional<std::uint64_t> hash : {machine.hashOfNew(), machine.digest()}) {
+    if (hash) lacking.insert(std::format("{}{}", prefix, *hash));
+  }
   const wal::Result<node::Directory> directory = node::Directory::list(folder);
   if (!directory) return notDone(node::codeOf(directory.error()), directory.error().message);
   for (const std::string& name : directory->namesOf(node::FileKind::Initial)) {
-    if (!name.starts_with(prefix)) continue;
-    if (name == own) return {};
-    // Releases up to 0.17.0 have noted the digest, if the class had one.
-    if (const auto digest = machine.digest();
-        digest && name == std::format("{}{}", prefix, *digest))
-      return {};
-    return notDone(Error::Code::StateNotFresh,
-                   std::format("A new object of the state machine saves other bytes than at its "
-                               "first start, so the log might "
-                               "be applied to it a second time. If the class keeps its state in "
-                               "files, give it storedMark(), "
-                               "commit(), sync() and hasData(), and delete those files: the log is "
-                               "kept. If equal states save "
-                               "different bytes, add `static constexpr bool savesVary = true;` to "
-                               "the class. If you have "
-                               "changed its first state on purpose, delete {}.",
-                               folder.pathOf(name)));
+    if (!name.starts_with(prefix) || lacking.erase(name) != 0) continue;
+    return notDone(
+        Error::Code::StateNotFresh,
+        std::format("A new object of the state machine has another state than at its first "
+                    "start, so the log might be applied to it a second time. If the class keeps "
+                    "its state in files, give it storedMark(), commit(), sync() and hasData(), "
+                    "and delete those files: the log is kept. If equal states save different "
+                    "bytes, add `static constexpr bool savesVary = true;` to the class. If you "
+                    "have changed its first state or its digest on purpose, delete {}*.",
+                    folder.pathOf(prefix)));
   }
-  return own;
+  return lacking;
 }
 
 }  // namespace raft::runtime

@@ -100,6 +100,24 @@ TEST_F(KeptState, AStoredMarkMayBeAReference) {
   EXPECT_EQ(places[0].file.text, "ab");
 }
 
+TEST_F(KeptState, AViewKeepsASecondObjectFromItsStore) {
+  auto view = start(one.options[0], 0).view().value();
+  replicas.clear();
+  EXPECT_ANY_THROW(start(one.options[0], 0));
+  view.reset();
+  EXPECT_EQ(shown(start(one.options[0], 0).propose("a")), "a");
+}
+
+TEST_F(KeptState, ACommitThatDropsItsMarkServesNobody) {
+  struct Unmarked : Store {
+    using Store::Store;
+    void commit(const Mark&) { Store::commit({}); }
+  };
+  auto replica = Replica<Unmarked>::open(one.options[0], [this] { return Unmarked(places[0]); }).value();
+  EXPECT_TRUE(eventually([&] { return replica.status().isStopped; }));
+  EXPECT_THAT(replica.status().problem, HasSubstr("Let commit() store the mark"));
+}
+
 TEST_F(KeptState, TheDataOfAnOnlyFounderReachesThoseThatJoin) {
   places[0].file.text = "old";
   start(one.options[0], 0);

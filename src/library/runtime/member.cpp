@@ -171,7 +171,8 @@ class EventLoop final : public Member,
     folder_ = std::move(*folder);
     machine_ = make();  // after the lock, since it may open files there
     machine_->useFlags(saveFlags_);
-    const Result<std::string> initial = checkInitialState(*folder_, *machine_);
+    if (machine_->keepsState()) machine_->storeLock = folder_;
+    const Result<std::set<std::string>> initial = checkInitialState(*folder_, *machine_);
     if (!initial) return std::unexpected(initial.error());
     if (service_ != nullptr) service_->adjust(serviceSettings);
     serviceSettings.keepsWholeLog =
@@ -180,7 +181,8 @@ class EventLoop final : public Member,
     OpenedNode node =
         node::Node::open(settingsOf(options), randomSeed(), *this, *folder_, *machine_);
     // A full disk is no reason to refuse: the next start tries again.
-    if (node && !initial->empty()) std::ignore = node::setMarker(*folder_, *initial);
+    for (const std::string& name : node ? *initial : std::set<std::string>())
+      std::ignore = node::setMarker(*folder_, name);
     return node;
   }
 
@@ -373,7 +375,7 @@ class EventLoop final : public Member,
   const Duration timeout_;
   std::unique_ptr<Network> network_;
   LoopService* service_ = nullptr;
-  std::unique_ptr<PosixFolder> folder_;
+  std::shared_ptr<PosixFolder> folder_;
   const std::shared_ptr<AtomicSaveFlags> saveFlags_ = std::make_shared<AtomicSaveFlags>();
   std::unique_ptr<machine::Machine> machine_;
   CallQueue calls_;

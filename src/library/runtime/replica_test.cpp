@@ -187,8 +187,9 @@ TEST(Replica, AnExceptionOfACallbackStopsTheMember) {
 struct Unsyncable : Journal {
   void load(SnapshotSource& source) { *text = source.read(source.left()); }
   bool hasData() const { return !text->empty(); }
-  Mark storedMark() const { return {}; }
-  void commit(const Mark&) {}
+  Mark storedMark() const { return mark; }
+  void commit(const Mark& next) { mark = next; }
+  Mark mark;
   void sync(const Mark&) const {
     if (text->starts_with('!')) throw std::runtime_error("cannot sync");
   }

@@ -54,6 +54,17 @@ TEST(NewObject, IsRefusedIfItIsNotFresh) {
   EXPECT_EQ(cluster.textAt(0), "firsta");
 }
 
+TEST(NewObject, IsRefusedIfOnlyItsDigestIsNotFresh) {
+  struct Unsaved : Leftover {
+    std::string save() const { return {}; }
+    std::uint64_t digest() const { return text->size(); }
+  };
+  Cluster<Unsaved> cluster(1);
+  cluster.start(0).stop();
+  Leftover::file += "a";
+  EXPECT_THAT(shown(Replica<Unsaved>::open(cluster.options[0])), HasSubstr("storedMark()"));
+}
+
 // Whatever that class does with the directory, a correct one finds all commands in it.
 template <class Wrong>
 void expectNoLoss(const std::string& remedy) {

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cmath>
 #include <format>
+#include <limits>
 #include <thread>
 
 namespace raft::sqlite {
@@ -48,15 +49,26 @@ struct Literal {
   std::string operator()(double number) const {
     if (std::isnan(number)) return "NULL";  // as SQLite stores it
     if (std::isinf(number)) return number < 0 ? "(-9e999)" : "(9e999)";
-    return std::format("({:.17e})", number);
+    // SQLite may round a decimal fraction wrongly, but scales an integer by powers of two exactly.
+    constexpr int digits = std::numeric_limits<double>::digits;
+    int exponent = 0;
+    const auto mantissa = static_cast<std::int64_t>(std::ldexp(std::frexp(number, &exponent), digits));
+    std::string sql = std::format("(({})*1.0", mantissa);
+    exponent -= digits;
+    for (int left = std::abs(exponent); left > 0; left -= digits)
+      sql += std::format("{}{}", exponent < 0 ? '/' : '*', std::uint64_t{1} << std::min(left, digits));
+    return sql + ")";
   }
+  // SQL ends at a NUL, and limits the depth of an expression.
   std::string operator()(const std::string& text) const {
-    std::string sql = "'";
-    for (const char each : text) {
-      if (each == '\'') sql += each;
-      each == 0 ? sql += "'||char(0)||'" : sql += each;
+    if (text.contains('\0')) {
+      std::size_t cut = text.find('\0', text.size() / 2);
+      if (cut == std::string::npos) cut = text.rfind('\0');
+      return std::format("({}||char(0)||{})", (*this)(text.substr(0, cut)), (*this)(text.substr(cut + 1)));
     }
-    return text.contains('\0') ? "(" + sql + "')" : sql + "'";
+    std::string sql = "'";
+    for (const char each : text) sql.append(each == '\'' ? 2 : 1, each);
+    return sql + "'";
   }
   std::string operator()(const Blob& bytes) const {
     std::string sql = "x'";

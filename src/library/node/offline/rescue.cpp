@@ -66,7 +66,10 @@ Mark markOfNewCluster(const Survivor& survivor, const std::vector<std::string>& 
 // The old member cannot start after this commit, so the later steps get their room before it.
 wal::Result<> commitSurvivor(wal::Folder& folder, Survivor& survivor, const Mark& mark,
                              Rollback& rollback) {
-  const auto room = holdRoom(folder, "room-for-state", survivor.copyBytes + 2 * smallFileBytes);
+  std::string clients;  // a bare header has them, too
+  survivor.state.clients().save(clients);
+  const std::uint64_t headerBytes = smallFileBytes + clients.size() + (clients.size() / 100);
+  const auto room = holdRoom(folder, "room-for-state", survivor.copyBytes + headerBytes + smallFileBytes);
   if (!room) return std::unexpected(room.error());
   rollback.isSafe = [state = survivor.state, before = survivor.state.storedMark()] {
     bool isSame = false;  // after a commit that has thrown

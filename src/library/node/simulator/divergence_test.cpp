@@ -191,7 +191,10 @@ TEST_F(Divergence, WithoutAMajorityNobodyServesUntilTheStatesAgree) {
     for (const Result<std::string>& reply : {read(member), write(member)})
       EXPECT_TRUE(!reply && reply.error().code == Error::Code::Diverged);
   }
-  for (SimulatedMember& member : cluster.members) member.contents.flaw = 0;
+  for (SimulatedMember& member : cluster.members) {  // no snapshot keeps a state in doubt
+    member.stop();
+    ASSERT_TRUE(stops(member) && member.start());
+  }
   timeline.run(10s);
   for (SimulatedMember& member : cluster.members) EXPECT_TRUE(write(member));
 }

@@ -107,7 +107,7 @@ TEST_F(Regions, EquallySlowDisksKeepTheLeadNear) {
 TEST_F(Regions, ASuccessorThatRestartsWithinAHeartbeatDoesNotStand) {
   ASSERT_TRUE(cluster.await(first.transfer(first.lastId(), 5s)));
   const Term term = first.status().term;
-  for (int i = 0; i < 5; ++i) {
+  for (int i = 0; i < 20; ++i) {
     third.stall(Worker::Log, 200ms);
     ASSERT_TRUE(write(first));
     first.transfer(third.lastId(), 100ms);
@@ -115,6 +115,10 @@ TEST_F(Regions, ASuccessorThatRestartsWithinAHeartbeatDoesNotStand) {
     third.crash(Crash::Kill);
     timeline.run(2ms);
     ASSERT_TRUE(third.start());
+    for (int round = 0; round < 20; ++round) {  // each read makes the leader send at once
+      first.call({.kind = ClientRequest::Kind::Read}, 5s);
+      timeline.run(2ms);
+    }
     timeline.run(2s);
   }
   EXPECT_EQ(first.status().term, term);

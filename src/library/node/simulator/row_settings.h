@@ -151,7 +151,8 @@ inline void emptyState(Cluster&, SimulatedMember& member, Random) {
 inline void exactSaves(Cluster& cluster, SimulatedMember& member, Random) {
   auto& counters = cluster.timeline.counters;
   member.contents.style.isExact = !counters.contains("changing layouts") &&
-      !counters.contains("stores on disk") && !member.contents.style.stamp;
+                                  !counters.contains("stores on disk") &&
+                                  !member.contents.style.stamp;
   if (!member.contents.style.isExact) counters.erase("exact saves");
 }
 

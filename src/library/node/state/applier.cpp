@@ -23,7 +23,7 @@ Applier::Applier(Host& host, wal::Folder& folder, const Settings& settings,
       settings_(settings),
       state_(std::move(state)),
       callbacks_(std::move(callbacks)),
-      random_{.seed = seed},
+      random_(seed),
       mark_(resumed.applied),
       lastApplied_(resumed.applied.index),
       newestSnapshot_(snapshot),
@@ -31,7 +31,7 @@ Applier::Applier(Host& host, wal::Folder& folder, const Settings& settings,
       isStoreInDoubt_(resumed.isStoreInDoubt),
       isLoadUnsynced_(resumed.isLoadUnsynced),
       restsOnSeed_(resumed.restsOnSeed),
-      backlog_(resumed.logBytes) {
+      backlog_{resumed.logBytes} {
   scheduleSnapshot(resumed.snapshotBytes);
 }
 
