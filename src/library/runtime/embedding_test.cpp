@@ -75,16 +75,20 @@ TEST(View, OutlivesCommandsALoadAndItsMember) {
 
 // The next save or load after `isNext` never ends by itself.
 struct Endless : Journal {
+  static void repeatIfNext(const std::function<void()>& call) {
+    if (!isNext.exchange(false)) return;
+    while (true) call();
+  }
   struct View {
     void save(SnapshotSink& sink) const {
-      for (const bool isEndless = isNext.exchange(false); isEndless;) sink.write("");
+      repeatIfNext([&] { sink.write(""); });
       sink.write(text);
     }
     std::string text;
   };
   View freeze() const { return {*text}; }
   void load(SnapshotSource& source) {
-    for (const bool isEndless = isNext.exchange(false); isEndless;) source.read(0);
+    repeatIfNext([&] { source.read(0); });
     *text = source.read(source.left());
   }
   static constexpr bool savesVary = true;  // so no check takes that turn

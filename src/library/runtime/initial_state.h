@@ -16,7 +16,8 @@
 namespace raft::runtime {
 
 // Requires a new machine. Returns the names that the directory still lacks.
-inline Result<std::set<std::string>> checkInitialState(wal::Folder& folder, const machine::Machine& machine) {
+inline Result<std::set<std::string>> checkInitialState(wal::Folder& folder,
+                                                       const machine::Machine& machine) {
   if (!machine.hashOfNew()) return {};
   const std::string prefix =
       std::format("{}{}-", node::fileName(node::FileKind::Initial), machine.knownVersion());

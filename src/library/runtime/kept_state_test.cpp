@@ -113,7 +113,8 @@ TEST_F(KeptState, ACommitThatDropsItsMarkServesNobody) {
     using Store::Store;
     void commit(const Mark&) { Store::commit({}); }
   };
-  auto replica = Replica<Unmarked>::open(one.options[0], [this] { return Unmarked(places[0]); }).value();
+  auto replica =
+      Replica<Unmarked>::open(one.options[0], [this] { return Unmarked(places[0]); }).value();
   EXPECT_TRUE(eventually([&] { return replica.status().isStopped; }));
   EXPECT_THAT(replica.status().problem, HasSubstr("Let commit() store the mark"));
 }

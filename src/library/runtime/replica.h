@@ -194,7 +194,8 @@ class Replica : machine::Contract<M> {
   }
   // Returns what freeze() of the class gives at a linearizable read, as a `std::shared_ptr` to a
   // constant. Read it on any thread and for any time, while commands continue. It stays valid when
-  // the member loads a snapshot or stops, since it keeps its object alive. For a class on disk, it also keeps the data directory locked.
+  // the member loads a snapshot or stops, since it keeps its object alive. For a class on disk, it
+  // also keeps the data directory locked.
   auto view(TimeLimit timeout = {}) const
     requires machine::Freezes<M>
   {

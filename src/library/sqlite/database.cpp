@@ -52,11 +52,13 @@ struct Literal {
     // SQLite may round a decimal fraction wrongly, but scales an integer by powers of two exactly.
     constexpr int digits = std::numeric_limits<double>::digits;
     int exponent = 0;
-    const auto mantissa = static_cast<std::int64_t>(std::ldexp(std::frexp(number, &exponent), digits));
+    const auto mantissa =
+        static_cast<std::int64_t>(std::ldexp(std::frexp(number, &exponent), digits));
     std::string sql = std::format("(({})*1.0", mantissa);
     exponent -= digits;
     for (int left = std::abs(exponent); left > 0; left -= digits)
-      sql += std::format("{}{}", exponent < 0 ? '/' : '*', std::uint64_t{1} << std::min(left, digits));
+      sql +=
+          std::format("{}{}", exponent < 0 ? '/' : '*', std::uint64_t{1} << std::min(left, digits));
     return sql + ")";
   }
   // SQL ends at a NUL, and limits the depth of an expression.
@@ -64,7 +66,8 @@ struct Literal {
     if (text.contains('\0')) {
       std::size_t cut = text.find('\0', text.size() / 2);
       if (cut == std::string::npos) cut = text.rfind('\0');
-      return std::format("({}||char(0)||{})", (*this)(text.substr(0, cut)), (*this)(text.substr(cut + 1)));
+      return std::format("({}||char(0)||{})", (*this)(text.substr(0, cut)),
+                         (*this)(text.substr(cut + 1)));
     }
     std::string sql = "'";
     for (const char each : text) sql.append(each == '\'' ? 2 : 1, each);

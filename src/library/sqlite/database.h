@@ -26,7 +26,8 @@ class Database {
   Result<std::string> execute(const std::string& sql, TimeLimit timeout = {});
   // The same, but all calls with this ID run the statements once.
   Result<std::string> execute(const RequestId& id, const std::string& sql, TimeLimit timeout = {});
-  // Runs one statement as a linearizable read, on the caller's thread. The event loop only opens its connection.
+  // Runs one statement as a linearizable read, on the caller's thread. The event loop only opens
+  // its connection.
   Result<Rows> query(const std::string& sql, const std::vector<Value>& parameters = {},
                      TimeLimit timeout = {}) const;
 

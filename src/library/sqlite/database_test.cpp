@@ -28,7 +28,8 @@ TEST_F(Replicated, EachValueComesBackAsItWas) {
   const Blob bytes = {std::byte{0}, std::byte{255}};
   for (const Value& value :
        std::vector<Value>{nullptr, INT64_MIN, -1, 0.1, -std::numeric_limits<double>::infinity(), "",
-                          "'); DROP TABLE t; --", std::string("a\0b", 3), std::string(2000, '\0'), 5e-324, -1.7976931348623157e308, 0.0, Blob(), bytes}) {
+                          "'); DROP TABLE t; --", std::string("a\0b", 3), std::string(2000, '\0'),
+                          5e-324, -1.7976931348623157e308, 0.0, Blob(), bytes}) {
     ASSERT_EQ(shown(db->execute("DELETE FROM t; INSERT INTO t VALUES(" + literal(value) + ")")),
               "");
     EXPECT_EQ(db->query("SELECT v, ? FROM t", {value}).value(), (Rows{{value, value}}));

@@ -69,7 +69,8 @@ wal::Result<> commitSurvivor(wal::Folder& folder, Survivor& survivor, const Mark
   std::string clients;  // a bare header has them, too
   survivor.state.clients().save(clients);
   const std::uint64_t headerBytes = smallFileBytes + clients.size() + (clients.size() / 100);
-  const auto room = holdRoom(folder, "room-for-state", survivor.copyBytes + headerBytes + smallFileBytes);
+  const auto room =
+      holdRoom(folder, "room-for-state", survivor.copyBytes + headerBytes + smallFileBytes);
   if (!room) return std::unexpected(room.error());
   rollback.isSafe = [state = survivor.state, before = survivor.state.storedMark()] {
     bool isSame = false;  // after a commit that has thrown

@@ -34,7 +34,8 @@ void RunningNode::continueShutdown() {
 void RunningNode::close(const Reason& why) {
   if (!isActive()) return;
   const bool saves = why.code == Error::Code::Stopped &&
-                     (log_.problem().empty() || log_.unreadable()) && !detector_.hasDiverged() && !detector_.isSplit();
+                     (log_.problem().empty() || log_.unreadable()) && !detector_.hasDiverged() &&
+                     !detector_.isSplit();
   phase_ = saves ? Phase::Saving : Phase::Closing;
   if (saves && !applier_.keepsState()) applier_.requestSnapshot(applier_.lastCommands());
   applier_.onClosing();

@@ -183,7 +183,7 @@ TEST_F(KeptState, ARetryAfterAKillGetsTheFirstReply) {
   const auto appendOnce = [&](SimulatedMember& at) {
     const auto answer = std::make_shared<std::optional<Result<std::string>>>();
     const ClientRequest append{ClientRequest::Kind::Append, 1, "once"};
-    at.callOnce({"me", 1}, append.command(0), 5s, [answer](auto reply) { *answer = reply; });
+    at.callOnce({"me", 1}, append.command(0), 5s, [answer](const auto& reply) { *answer = reply; });
     return cluster.await(answer).value_or("no reply");
   };
   for (SimulatedMember& each : cluster.members) each.isChecked = false;

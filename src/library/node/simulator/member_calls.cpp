@@ -78,7 +78,7 @@ void SimulatedMember::callOnce(const RequestId& id, std::string command, Duratio
   const Time deadline = ownTime(timeline_.now() + timeout);
   const auto tracked = trackCall<void>(deadline, [](const Result<>&) {});
   process_->node->proposeOnce(id, std::move(command), deadline,
-                              [tracked, then](Result<std::string> reply) {
+                              [tracked, then = std::move(then)](Result<std::string> reply) {
                                 tracked({});
                                 then(std::move(reply));
                               });
