@@ -172,7 +172,7 @@ class EventLoop final : public Member,
     machine_ = make();  // after the lock, since it may open files there
     machine_->useFlags(saveFlags_);
     if (machine_->keepsState()) machine_->storeLock = folder_;
-    const Result<std::set<std::string>> initial = checkInitialState(*folder_, *machine_);
+    const Result<std::string> initial = checkInitialState(*folder_, *machine_);
     if (!initial) return std::unexpected(initial.error());
     if (service_ != nullptr) service_->adjust(serviceSettings);
     serviceSettings.keepsWholeLog =
@@ -181,8 +181,7 @@ class EventLoop final : public Member,
     OpenedNode node =
         node::Node::open(settingsOf(options), randomSeed(), *this, *folder_, *machine_);
     // A full disk is no reason to refuse: the next start tries again.
-    for (const std::string& name : node ? *initial : std::set<std::string>())
-      std::ignore = node::setMarker(*folder_, name);
+    if (node && !initial->empty()) std::ignore = node::setMarker(*folder_, *initial);
     return node;
   }
 
