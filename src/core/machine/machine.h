@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -84,6 +85,7 @@ class MachineOf final : public Machine, Contract<M> {
 
   std::string apply(const Context& context, std::string_view command) override {
     hasCommands_ = true;
+    check_->forgetLoad();
     std::string reply = applyTo(*state_, context, command);
     if (viewOfNew_) check_->checkViewOfNew(viewOfNew_);
     return reply;
@@ -94,11 +96,7 @@ class MachineOf final : public Machine, Contract<M> {
   }
   bool load(SnapshotSource& source) override {
     viewOfNew_ = nullptr;
-    // Two objects may not share one store.
-    if (!KeepsState<M> || state_.use_count() == 1) {
-      state_.reset();  // first, so that two large states never need memory together
-      state_.reset(new M(make_()));
-    }
+    renew();
     version = source.version;
     hasCommands_ = hasCommitted_ = false;
     const auto run = [this](SnapshotSource& from) { return loadFrom(from, *state_); };
@@ -125,6 +123,7 @@ class MachineOf final : public Machine, Contract<M> {
   std::optional<std::uint64_t> digest() const override { return digestOf(*state_); }
   MachineVersion knownVersion() const override { return knownVersion_; }
   void onTimeSet([[maybe_unused]] Duration from, [[maybe_unused]] Duration to) override {
+    if constexpr (LearnsOfTimeSet<M> || LearnsOfTimeSetAndVersion<M>) check_->forgetLoad();
     if constexpr (LearnsOfTimeSet<M>) {
       state_->onTimeSet(from, to);
     } else if constexpr (LearnsOfTimeSetAndVersion<M>) {
@@ -133,12 +132,18 @@ class MachineOf final : public Machine, Contract<M> {
   }
   bool keepsState() const override { return KeepsState<M>; }
   Mark storedMark() const override {
+    if (!state_) throw std::runtime_error("the store is not open");  // `make` has thrown
     if constexpr (KeepsState<M>) return state_->storedMark();
     return {};
   }
   void commit([[maybe_unused]] const Mark& mark) override {
     if constexpr (KeepsState<M>) {
       state_->commit(mark);
+      if (check_->hasLoadToCheck()) {  // a new object has only what has reached the store
+        state_->sync(mark);
+        renew();
+        check_->checkLoad(saveOf(*state_));
+      }
       if (!std::exchange(hasCommitted_, true)) checkStoredMark(state_->storedMark(), mark);
     }
   }
@@ -157,6 +162,11 @@ class MachineOf final : public Machine, Contract<M> {
  private:
   static SaveCheck::Save saveOf(const auto& state) {
     return [&state](SnapshotSink& sink) { saveTo(sink, state); };
+  }
+  void renew() {
+    if (KeepsState<M> && state_.use_count() > 1) return;  // two objects may not share one store
+    state_.reset();  // first, so that two large states never need memory together
+    state_.reset(new M(make_()));
   }
   SaveCheck::Class traits() const {
     SaveCheck::Class traits{.keepsState = KeepsState<M>};

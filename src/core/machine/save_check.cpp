@@ -139,15 +139,16 @@ void SaveCheck::save(SnapshotSink& sink, bool hasData, const Save& run) {
   } else if (hasData) {
     throw MayBeStub(
         "The state machine's save() gives the bytes of a new object, although commands have run. "
-        "So "
-        "only the log may have the state, and it is kept. Let save() write the whole state. If it "
-        "does, add `static constexpr bool mayStayEmpty = true;` to the class");
+        "So only the log may have the state, and it is kept. Let save() write the whole state. If "
+        "it does, add `static constexpr bool mayStayEmpty = true;` to the class");
   }
 }
 
 bool SaveCheck::load(SnapshotSource& source, const Load& run, const Save& saveLoaded) {
   const std::uint64_t size = source.left();
-  save_check::WatchedSource watched(source, comparesSaves(), *flags);
+  const bool sums = !class_.savesVary && (!class_.keepsState || size <= maxTriedBytes);
+  loaded_.reset();
+  save_check::WatchedSource watched(source, sums, *flags);
   const bool isLoaded = run(watched);
   save_check::endIf(*flags);
   source.isCorrupt |= watched.isCorrupt;
@@ -158,6 +159,7 @@ bool SaveCheck::load(SnapshotSource& source, const Load& run, const Save& saveLo
         "writes",
         source.left(), size));
   }
+  if (sums && class_.keepsState) loaded_ = {size, watched.sum.value, source.version};
   if (!comparesSaves()) return true;
   save_check::WatchedSink again(nullptr, source.version, true, *flags);
   saveLoaded(again);
@@ -170,6 +172,23 @@ bool SaveCheck::load(SnapshotSource& source, const Load& run, const Save& saveLo
       "restore all that save() writes, and give a new format a new machineVersion. If equal states "
       "save different bytes, add `static constexpr bool savesVary = true;` to the class",
       size, again.size));
+}
+
+void SaveCheck::checkLoad(const Save& saveStored) {
+  const Loaded loaded = std::exchange(loaded_, std::nullopt).value_or({});
+  save_check::WatchedSink again(nullptr, loaded.version, true, *flags);
+  try {
+    saveStored(again);
+  } catch (...) {
+    return;  // as without room for a scratch file, which is no reason to stop
+  }
+  if (again.sum.value == loaded.sum) return;
+  throw BrokenContract(std::format(
+      "After the state machine's load() of {} bytes, commit() and sync(), its store saves {} other "
+      "bytes. Let load() delete the old data, and let commit() store all the new. If equal states "
+      "save different bytes, as a database's file does, add `static constexpr bool savesVary = "
+      "true;` to the class",
+      loaded.size, again.size));
 }
 
 void SaveCheck::tryLoad(std::string_view saved, MachineVersion version, const Load& run,
@@ -209,8 +228,7 @@ void SaveCheck::checkViewOfNew(Save& view) {
   if (sink.sum.value == hashOfNew_) return;
   throw BrokenContract(
       "The view from the state machine's freeze() saves other bytes than the state that it has "
-      "frozen. So a "
-      "start could apply commands twice. Let it copy what later commands change");
+      "frozen. So a start could apply commands twice. Let it copy what later commands change");
 }
 
 }  // namespace raft::machine

@@ -30,6 +30,9 @@ struct MayBeStub : BrokenContract {
   using BrokenContract::BrokenContract;
 };
 
+// The checks that need a second object, or a second pass over a store, skip a larger state.
+constexpr std::uint64_t maxTriedBytes = std::uint64_t{16} << 20;
+
 // Throws a BrokenContract unless they are equal.
 void checkStoredMark(const Mark& stored, const Mark& committed);
 
@@ -62,8 +65,12 @@ class SaveCheck {
 
   // `hasData`: the store has data, or the object in memory has had a command.
   void save(SnapshotSink& sink, bool hasData, const Save& run);
-  // `saveLoaded` saves the object afterwards.
+  // `saveLoaded` saves the object afterwards. A store shows a load only after its commit, so its
+  // owner then calls checkLoad() if hasLoadToCheck(), and forgetLoad() at any change before that.
   bool load(SnapshotSource& source, const Load& run, const Save& saveLoaded);
+  bool hasLoadToCheck() const { return loaded_.has_value(); }
+  void checkLoad(const Save& saveStored);
+  void forgetLoad() { loaded_.reset(); }
   // For a second object. `hasSameDigest` compares it with the first.
   void tryLoad(std::string_view saved, MachineVersion version, const Load& run,
                const Save& saveLoaded, const Save& saveFirst,
@@ -74,7 +81,7 @@ class SaveCheck {
   // few calls.
   void checkViewOfNew(Save& view);
 
-  // Whether equal states save the same bytes, in any order.
+  // Whether the class is in memory, and equal states save the same bytes, in any order.
   bool comparesSaves() const { return !class_.keepsState && !class_.savesVary; }
   // A hash of what a new object saves. It is a stored format.
   std::optional<std::uint64_t> hashOfNew() const { return hashOfNew_; }
@@ -82,7 +89,14 @@ class SaveCheck {
   std::shared_ptr<SaveFlags> flags = std::make_shared<SaveFlags>();
 
  private:
+  struct Loaded {
+    std::uint64_t size;
+    std::uint64_t sum;
+    MachineVersion version;
+  };
+
   const Class class_;
+  std::optional<Loaded> loaded_ = {};
   std::optional<std::uint64_t> hashOfNew_ = {};
   std::uint64_t bytesOfNew_ = 0;
   std::uint64_t viewChecks_ = 0;

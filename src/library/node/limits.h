@@ -62,8 +62,6 @@ constexpr std::uint64_t applyQueueDivisor = 4;  // this part of the latter is re
 constexpr std::uint64_t manyEntries = std::uint64_t{1} << 18;
 // A snapshot is due when the log is as large as the last one, and at the earliest at this part.
 constexpr std::uint64_t earlySnapshotDivisor = 4;
-// A second object loads a snapshot of up to this size, before that replaces the log. Commands wait.
-constexpr std::uint64_t maxTriedBytes = std::uint64_t{16} << 20;
 // A member stops after so many saves that show no state, while its log doubles.
 constexpr std::uint64_t maxStubSuspicions = 16;
 

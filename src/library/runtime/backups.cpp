@@ -33,7 +33,7 @@ Frozen freezeOrCopy(machine::Machine& machine) {
   std::string copy;
   CallbackSink sink([&](std::string_view bytes) { copy += bytes; });
   machine.save(sink);
-  if (machine.comparesSaves() && !sink.isCorrupt && copy.size() <= node::maxTriedBytes)
+  if (machine.comparesSaves() && !sink.isCorrupt && copy.size() <= machine::maxTriedBytes)
     machine.tryLoad(copy);
   return [copy = std::move(copy), isCorrupt = sink.isCorrupt](SnapshotSink& to) {
     to.write(copy);

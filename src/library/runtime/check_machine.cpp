@@ -97,7 +97,9 @@ class TemporaryDirectory {
 // An object and its files. A difference from the history throws.
 class Subject {
  public:
-  explicit Subject(const MakeMachineIn& make) : make_(make), machine_(make(directory_.path())) {}
+  // Each member has its own marks, which a save may include.
+  explicit Subject(const MakeMachineIn& make, std::uint64_t member = 1)
+      : make_(make), member_(member), machine_(make(directory_.path())) {}
 
   machine::Machine& machine() { return *machine_; }
   std::uint64_t applied() const { return applied_; }
@@ -186,7 +188,7 @@ class Subject {
   }
 
  private:
-  static Mark markAt(std::uint64_t index) { return index == 0 ? Mark() : Mark{index, 1, 1}; }
+  Mark markAt(std::uint64_t index) const { return index == 0 ? Mark() : Mark{index, 1, member_}; }
 
   void makeAnew() {
     const MachineVersion version = machine_->version;
@@ -204,6 +206,7 @@ class Subject {
   }
 
   const MakeMachineIn& make_;
+  const std::uint64_t member_;
   TemporaryDirectory directory_;
   std::unique_ptr<machine::Machine> machine_;
   std::uint64_t applied_ = 0;
@@ -326,7 +329,7 @@ class Trials {
     Subject source(make_);
     for (const std::uint64_t point : savePoints) {
       source.followUpTo(history_, point);
-      Subject target(make_);
+      Subject target(make_, 2);
       if (isOverOld) {
         History other = drawHistory(next_, {random_.next()}, known_);
         target.record(other);

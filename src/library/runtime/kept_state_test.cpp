@@ -86,6 +86,8 @@ class KeptState : public testing::Test {
     if (!opened) throw std::runtime_error(opened.error().message);
     return replicas.emplace(i, std::move(*opened)).first->second;
   }
+  template <class Wrong>
+  void expectNoServiceAfterALoad();
 
   Cluster<> one{1};
   Cluster<> three{3};
@@ -117,6 +119,52 @@ TEST_F(KeptState, ACommitThatDropsItsMarkServesNobody) {
       Replica<Unmarked>::open(one.options[0], [this] { return Unmarked(places[0]); }).value();
   EXPECT_TRUE(eventually([&] { return replica.status().isStopped; }));
   EXPECT_THAT(replica.status().problem, HasSubstr("Let commit() store the mark"));
+}
+
+struct Merging : Store {
+  using Store::Store;
+  void load(SnapshotSource& source) { apply(source.read(source.left())); }
+};
+
+// Its commit() writes the data only after a command.
+struct CachingLoads : Store {
+  explicit CachingLoads(Place& place) : Store(place), file(place.file) {}
+  std::string apply(std::string_view command) {
+    isDirty = true;
+    return Store::apply(command);
+  }
+  void commit(const Mark& mark) { isDirty ? Store::commit(mark) : void(file.mark = mark); }
+  File& file;
+  bool isDirty = false;
+};
+
+template <class Wrong>
+void KeptState::expectNoServiceAfterALoad() {
+  three.options[0].snapshotAfterBytes = three.options[1].snapshotAfterBytes = 1000;
+  for (std::size_t i = 0; i < 3; ++i) start(three.options.at(i), i);
+  ASSERT_TRUE(replicas.at(2).propose("a"));
+  replicas.erase(2);
+  const std::string missed(1000, 'b');
+  for (int i = 0; i < 3; ++i) ASSERT_TRUE(replicas.at(0).propose(missed));
+  ASSERT_TRUE(replicas.at(0).snapshot() && replicas.at(1).snapshot());
+  const auto open = [this] {
+    return Replica<Wrong>::open(three.options[2], [this] { return Wrong(places[2]); });
+  };
+  {
+    const auto wrong = open().value();
+    ASSERT_TRUE(eventually([&] { return wrong.status().isStopped; }));
+    EXPECT_THAT(wrong.status().problem, HasSubstr("Let load() delete the old data"));
+  }
+  EXPECT_THAT(shown(open()), HasSubstr("Let load() delete the old data"));
+  EXPECT_EQ(shown(start(three.options[2], 2).propose("c")), "a" + missed + missed + missed + "c");
+}
+
+TEST_F(KeptState, ALoadThatKeepsOldDataServesNobodyUntilItIsCorrected) {
+  expectNoServiceAfterALoad<Merging>();
+}
+
+TEST_F(KeptState, ALoadThatMissesTheStoreServesNobodyUntilItIsCorrected) {
+  expectNoServiceAfterALoad<CachingLoads>();
 }
 
 TEST_F(KeptState, TheDataOfAnOnlyFounderReachesThoseThatJoin) {

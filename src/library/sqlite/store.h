@@ -18,6 +18,7 @@ namespace raft::sqlite {
 class Store {
  public:
   static constexpr std::uint32_t machineVersion = 2;
+  static constexpr bool savesVary = true;  // the file has this member's mark, and free pages
 
   explicit Store(const std::string& path) : path_(path), note_(path), db_(open(path)) {
     note_.append("");

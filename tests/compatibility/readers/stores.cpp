@@ -43,6 +43,8 @@ std::string freeAddress() {
 
 // Stands for a database that has lost all commits in a power cut, and has only its first text.
 struct Store {
+  static constexpr bool savesVary = true;  // so the runtime does not open it again after a load
+
   explicit Store(std::string first) : text(std::move(first)) {}
   std::string apply(std::string_view command) { return text += command; }
   std::string save() const { return text; }

@@ -196,7 +196,8 @@ wal::Result<> beginStore(const Settings& settings, Recovered& it) {
     if (!saved) return std::unexpected(saved.error());
     it.resumed = *saved;
   }
-  if (it.resumed.applied.index != Index{0}) it.state.commit(it.resumed.applied);  // after a load
+  if (it.resumed.applied.index != Index{0})  // after a load
+    commitStore(it.directory.folder(), it.state, it.resumed.applied);
   return {};
 }
 

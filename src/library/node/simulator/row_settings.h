@@ -147,12 +147,11 @@ inline void emptyState(Cluster&, SimulatedMember& member, Random) {
   member.contents.style.isEmptyAtFirst = true;
 }
 
-// A mark or a stamp in a snapshot is lost in a load, and a layout changes its bytes.
+// A stamp in a snapshot is lost in a load, and a layout changes its bytes.
 inline void exactSaves(Cluster& cluster, SimulatedMember& member, Random) {
   auto& counters = cluster.timeline.counters;
-  member.contents.style.isExact = !counters.contains("changing layouts") &&
-                                  !counters.contains("stores on disk") &&
-                                  !member.contents.style.stamp;
+  member.contents.style.isExact =
+      !counters.contains("changing layouts") && !member.contents.style.stamp;
   if (!member.contents.style.isExact) counters.erase("exact saves");
 }
 

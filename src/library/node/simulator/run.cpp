@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <iostream>
+#include <ranges>
 
 #include "node/directory/file_kinds.h"
 #include "node/simulator/copies.h"
@@ -200,14 +201,18 @@ class Run {
     return {};
   }
 
-  // Without a majority of equal states, nobody serves until an operator acts.
+  // Without a majority of equal states, nobody serves until an operator acts. A copy that joins
+  // one side afterwards decides nothing.
   void mendSplit(const std::vector<SimulatedMember*>& members) {
-    const auto isFlawedVoter = [&](const SimulatedMember* one) {
-      return isVoter(one) && one->contents.flaw != 0;
-    };
-    if (2 * std::ranges::count_if(members, isFlawedVoter) !=
-        std::ranges::count_if(members, isVoter))
-      return;
+    int lead = 0;  // of the sound voters over the flawed ones
+    int leadWithoutCopies = 0;
+    for (const SimulatedMember* member : members | std::views::filter(isVoter)) {
+      const int side = member->contents.flaw == 0 ? 1 : -1;
+      lead += side;
+      if (!member->folder.files().contains(fileName(FileKind::Unconfirmed)))
+        leadWithoutCopies += side;
+    }
+    if (lead != 0 && leadWithoutCopies != 0) return;
     ++timeline_.counters["splits mended"];
     for (SimulatedMember* member : members) member->contents.flaw = 0;
   }

@@ -98,7 +98,8 @@ struct Contents {
         std::format("{} {} {}{}", version, commands, flaw, isRotten ? rottenMark : "");
     for (const std::string& value : values) all += " " + value;
     return std::format("{}{} {} {}{} {}", std::string(paddingBytes, ' '), all, timeSets, firstState,
-                       style.stamp ? std::format(" {}", ++*style.stamp) : "", mark);
+                       style.stamp ? std::format(" {}", ++*style.stamp) : "",
+                       style.isExact ? "" : mark);
   }
   void save(SnapshotSink& sink) const {
     if (onSave != nullptr) (*onSave)();

@@ -42,12 +42,9 @@ std::string whyNotOtherData(const Mark& mark, const Resumed& resumed, const Opti
     return "is not the one that this member began with. Put that back, or replace the member";
   return std::format(
       "has data, but no mark. If storedMark() returns what commit() has stored, this data is not "
-      "the "
-      "cluster's. To make it the first state of a new cluster, start this member once with a new "
-      "data "
-      "directory and only its own address in {}, and from then on with {}. Otherwise move the "
-      "store "
-      "away",
+      "the cluster's. To make it the first state of a new cluster, start this member once with a "
+      "new data directory and only its own address in {}, and from then on with {}. Otherwise move "
+      "the store away",
       names.cluster, names.bootstrap);
 }
 
@@ -61,14 +58,12 @@ std::string whyRefused(Found found, const Mark& mark, const Log& log, const Resu
       if (log.baseIndex() == Index{0} || resumed.isSnapshotWhole) return {};
       return std::format(
           "lacks the entries up to {}, which it had synced, and the data directory has no copy. "
-          "Put "
-          "the right store back, or replace the member",
+          "Put the right store back, or replace the member",
           log.baseIndex());
     case Found::BeyondLog:
       return std::format(
           "has entry {}, which the log lacks. So this data directory is a stale copy. Put the "
-          "right "
-          "one back, or replace the member",
+          "right one back, or replace the member",
           mark.index);
     case Found::OtherData: return whyNotOtherData(mark, resumed, names);
   }

@@ -4,7 +4,7 @@
 #include <format>
 #include <utility>
 
-#include "node/limits.h"
+#include "machine/save_check.h"
 #include "node/state/store_files.h"
 #include "node/words.h"
 #include "wal/format.h"
@@ -19,7 +19,7 @@ class FileSink final : public SnapshotSink {
   FileSink(wal::SnapshotWriter& writer, std::string* copy) : writer_(writer), copy_(copy) {}
   void write(std::string_view bytes) override {
     if (result_) result_ = writer_.write(bytes);
-    if (copy_ != nullptr && copy_->size() + bytes.size() > maxTriedBytes)
+    if (copy_ != nullptr && copy_->size() + bytes.size() > machine::maxTriedBytes)
       std::string().swap(*std::exchange(copy_, nullptr));
     if (copy_ != nullptr) copy_->append(bytes);
   }

@@ -13,7 +13,7 @@ namespace raft::node {
 enum class SnapshotPart : std::uint8_t { All, Header };
 
 // Returns the size of the snapshot. `copy`, unless null, gets its bytes if these are at most
-// maxTriedBytes, and is otherwise empty.
+// machine::maxTriedBytes, and is otherwise empty.
 wal::Result<std::uint64_t> saveSnapshot(wal::Folder& folder, Index index, std::uint32_t blockBytes,
                                         const machine::Machine::Frozen& save,
                                         std::string* copy = nullptr);
