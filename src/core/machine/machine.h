@@ -4,7 +4,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -26,6 +25,9 @@ class Machine {
   virtual void save(SnapshotSink& sink) const = 0;
   // Drops the state, and then loads another. Returns false if the machine refuses the bytes.
   virtual bool load(SnapshotSource& source) = 0;
+  // Call it after each load. Throws unless the store now has the loaded state. It may leave the
+  // store without a mark, so that a start after a failure or a crash loads again.
+  virtual void checkLoad() {}
   // A function that saves the present state later, on any thread. Null if the type has no freeze().
   virtual Frozen freeze() = 0;
   // Nothing if the type has no digest().
@@ -85,7 +87,6 @@ class MachineOf final : public Machine, Contract<M> {
 
   std::string apply(const Context& context, std::string_view command) override {
     hasCommands_ = true;
-    check_->forgetLoad();
     std::string reply = applyTo(*state_, context, command);
     if (viewOfNew_) check_->checkViewOfNew(viewOfNew_);
     return reply;
@@ -101,6 +102,16 @@ class MachineOf final : public Machine, Contract<M> {
     hasCommands_ = hasCommitted_ = false;
     const auto run = [this](SnapshotSource& from) { return loadFrom(from, *state_); };
     return check_->load(source, run, saveOf(*state_));
+  }
+  void checkLoad() override {
+    if constexpr (KeepsState<M>) {
+      check_->checkLoad([this](SnapshotSink& sink) {
+        state_->commit(Mark());
+        state_->sync(Mark());
+        renew();  // a new object has only what has reached the store
+        saveTo(sink, *state_);
+      });
+    }
   }
   void tryLoad(std::string_view saved) const override {
     const std::unique_ptr<M> second(new M(make_()));
@@ -123,7 +134,6 @@ class MachineOf final : public Machine, Contract<M> {
   std::optional<std::uint64_t> digest() const override { return digestOf(*state_); }
   MachineVersion knownVersion() const override { return knownVersion_; }
   void onTimeSet([[maybe_unused]] Duration from, [[maybe_unused]] Duration to) override {
-    if constexpr (LearnsOfTimeSet<M> || LearnsOfTimeSetAndVersion<M>) check_->forgetLoad();
     if constexpr (LearnsOfTimeSet<M>) {
       state_->onTimeSet(from, to);
     } else if constexpr (LearnsOfTimeSetAndVersion<M>) {
@@ -132,18 +142,12 @@ class MachineOf final : public Machine, Contract<M> {
   }
   bool keepsState() const override { return KeepsState<M>; }
   Mark storedMark() const override {
-    if (!state_) throw std::runtime_error("the store is not open");  // `make` has thrown
     if constexpr (KeepsState<M>) return state_->storedMark();
     return {};
   }
   void commit([[maybe_unused]] const Mark& mark) override {
     if constexpr (KeepsState<M>) {
       state_->commit(mark);
-      if (check_->hasLoadToCheck()) {  // a new object has only what has reached the store
-        state_->sync(mark);
-        renew();
-        check_->checkLoad(saveOf(*state_));
-      }
       if (!std::exchange(hasCommitted_, true)) checkStoredMark(state_->storedMark(), mark);
     }
   }

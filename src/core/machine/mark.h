@@ -53,7 +53,7 @@ concept TakesMarkToSync = requires(T& state, Mark mark) { state.sync({mark}); } 
 // Destroying the object must discard uncommitted changes. `load(SnapshotSource&)` replaces the
 // whole store, atomically or within the next commit. While the program holds a Replica::view(), it
 // runs on the present object, and must leave that view intact. Every function must throw on an I/O
-// error.
+// error. To check a load, the runtime may commit and sync it with Mark(), and open the store again.
 template <class T>
 concept KeepsState = machine::TakesMarkToCommit<T> && machine::TakesMarkToSync<T> &&
                      machine::LoadsFromSource<T> && requires(T& state, const Mark& mark) {

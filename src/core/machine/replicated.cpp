@@ -322,7 +322,9 @@ bool ReplicatedState::beginsBareHeader(std::string_view bytes) {
 
 bool ReplicatedState::load(SnapshotSource& source) {
   if (!loadHeader(source) || hasReadBareHeader) return false;
-  return callNamed("load", [&] { return machine_->load(source); });
+  if (!callNamed("load", [&] { return machine_->load(source); })) return false;
+  callNamed("commit(), sync(), make() or save", [&] { machine_->checkLoad(); });
+  return true;
 }
 
 void ReplicatedState::tryLoad(std::string_view saved) const {

@@ -174,21 +174,19 @@ bool SaveCheck::load(SnapshotSource& source, const Load& run, const Save& saveLo
       size, again.size));
 }
 
-void SaveCheck::checkLoad(const Save& saveStored) {
-  const Loaded loaded = std::exchange(loaded_, std::nullopt).value_or({});
-  save_check::WatchedSink again(nullptr, loaded.version, true, *flags);
-  try {
-    saveStored(again);
-  } catch (...) {
-    return;  // as without room for a scratch file, which is no reason to stop
-  }
-  if (again.sum.value == loaded.sum) return;
+void SaveCheck::checkLoad(const Save& commitAndSave) {
+  const std::optional<Loaded> loaded = std::exchange(loaded_, std::nullopt);
+  if (!loaded) return;
+  save_check::WatchedSink again(nullptr, loaded->version, true, *flags);
+  commitAndSave(again);
+  save_check::endIf(*flags);
+  if (again.sum.value == loaded->sum && !again.isCorrupt) return;
   throw BrokenContract(std::format(
       "After the state machine's load() of {} bytes, commit() and sync(), its store saves {} other "
-      "bytes. Let load() delete the old data, and let commit() store all the new. If equal states "
-      "save different bytes, as a database's file does, add `static constexpr bool savesVary = "
-      "true;` to the class",
-      loaded.size, again.size));
+      "bytes. Let load() delete the old data and write all the new, and let commit() store that. "
+      "If save() includes the mark or copies a database's file, add `static constexpr bool "
+      "savesVary = true;` to the class",
+      loaded->size, again.size));
 }
 
 void SaveCheck::tryLoad(std::string_view saved, MachineVersion version, const Load& run,

@@ -65,12 +65,10 @@ class SaveCheck {
 
   // `hasData`: the store has data, or the object in memory has had a command.
   void save(SnapshotSink& sink, bool hasData, const Save& run);
-  // `saveLoaded` saves the object afterwards. A store shows a load only after its commit, so its
-  // owner then calls checkLoad() if hasLoadToCheck(), and forgetLoad() at any change before that.
+  // `saveLoaded` saves the object afterwards, unless it has a store.
   bool load(SnapshotSource& source, const Load& run, const Save& saveLoaded);
-  bool hasLoadToCheck() const { return loaded_.has_value(); }
-  void checkLoad(const Save& saveStored);
-  void forgetLoad() { loaded_.reset(); }
+  // For a store, which shows its last load only after a commit.
+  void checkLoad(const Save& commitAndSave);
   // For a second object. `hasSameDigest` compares it with the first.
   void tryLoad(std::string_view saved, MachineVersion version, const Load& run,
                const Save& saveLoaded, const Save& saveFirst,

@@ -158,6 +158,7 @@ class Subject {
   }
   void load(SavedBytes saved, std::uint64_t last) {
     if (!machine_->load(saved)) throw std::runtime_error("load() refuses the bytes of save()");
+    machine_->checkLoad();
     applied_ = last;
   }
   // Drops the object before the commit of a load. Returns the entry that the store then names.

@@ -1,6 +1,7 @@
 // Retries with an ID, views, and a stop during a save, with real members and threads.
 #include <atomic>
 #include <future>
+#include <thread>
 
 #include <gmock/gmock.h>
 
@@ -88,11 +89,12 @@ struct Endless : Journal {
   };
   View freeze() const { return {*text}; }
   void load(SnapshotSource& source) {
-    repeatIfNext([&] { source.read(0); });
+    if (std::this_thread::get_id() != ofTest) repeatIfNext([&] { source.read(0); });
     *text = source.read(source.left());
   }
   static constexpr bool savesVary = true;  // so no check takes that turn
   static inline std::atomic<bool> isNext = false;
+  static inline const std::thread::id ofTest = std::this_thread::get_id();
 };
 
 TEST(Stop, EndsTheSaveOfABackup) {
@@ -118,6 +120,21 @@ TEST(Stop, EndsTheLoadOfAFetchedSnapshot) {
   EXPECT_EQ(cluster[1].status().problem, "");
   cluster.start(1);
   EXPECT_EQ(cluster.textAt(1), "a");
+}
+
+TEST(Stop, EndsALoadBehindWhichAnOlderSnapshotAwaitsItsRemoval) {
+  Cluster<Endless> cluster(3);
+  for (std::size_t i = 0; i < 3; ++i) cluster.start(i);
+  ASSERT_TRUE(cluster[2].propose("a") && cluster[2].snapshot());
+  cluster[2].stop();
+  for (std::size_t i = 0; i < 2; ++i) ASSERT_TRUE(cluster[i].propose("b"));
+  for (std::size_t i = 0; i < 2; ++i) cluster.start(i);  // with a snapshot, and no entries
+  Endless::isNext = true;
+  cluster.start(2);
+  EXPECT_TRUE(eventually([] { return !Endless::isNext; }));
+  cluster[2].stop();
+  cluster.start(2);
+  EXPECT_EQ(cluster.textAt(2), "abb");
 }
 
 }  // namespace

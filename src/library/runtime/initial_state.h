@@ -31,7 +31,7 @@ inline Result<std::string> checkInitialState(wal::Folder& folder, const machine:
   const wal::Result<node::Directory> directory = node::Directory::list(folder);
   if (!directory) return notDone(node::codeOf(directory.error()), directory.error().message);
   for (const std::string& name : directory->namesOf(node::FileKind::Initial)) {
-    isNoted |= name == own;
+    isNoted |= name == own || (digest && name == nameOf(*digest));
     if (!name.starts_with(prefix) || fitting.contains(name)) continue;
     return notDone(
         Error::Code::StateNotFresh,

@@ -87,7 +87,7 @@ class KeptState : public testing::Test {
     return replicas.emplace(i, std::move(*opened)).first->second;
   }
   template <class Wrong>
-  void expectNoServiceAfterALoad();
+  void expectAStopAtALoad();
 
   Cluster<> one{1};
   Cluster<> three{3};
@@ -139,7 +139,7 @@ struct CachingLoads : Store {
 };
 
 template <class Wrong>
-void KeptState::expectNoServiceAfterALoad() {
+void KeptState::expectAStopAtALoad() {
   three.options[0].snapshotAfterBytes = three.options[1].snapshotAfterBytes = 1000;
   for (std::size_t i = 0; i < 3; ++i) start(three.options.at(i), i);
   ASSERT_TRUE(replicas.at(2).propose("a"));
@@ -150,21 +150,52 @@ void KeptState::expectNoServiceAfterALoad() {
   const auto open = [this] {
     return Replica<Wrong>::open(three.options[2], [this] { return Wrong(places[2]); });
   };
-  {
-    const auto wrong = open().value();
-    ASSERT_TRUE(eventually([&] { return wrong.status().isStopped; }));
-    EXPECT_THAT(wrong.status().problem, HasSubstr("Let load() delete the old data"));
-  }
+  auto wrong = open().value();
+  ASSERT_TRUE(eventually([&] { return wrong.status().isStopped; }));
+  EXPECT_THAT(wrong.status().problem, HasSubstr("Let load() delete the old data"));
+  wrong.stop();
   EXPECT_THAT(shown(open()), HasSubstr("Let load() delete the old data"));
-  EXPECT_EQ(shown(start(three.options[2], 2).propose("c")), "a" + missed + missed + missed + "c");
 }
 
 TEST_F(KeptState, ALoadThatKeepsOldDataServesNobodyUntilItIsCorrected) {
-  expectNoServiceAfterALoad<Merging>();
+  expectAStopAtALoad<Merging>();
+  EXPECT_EQ(shown(start(three.options[2], 2).propose("c")), "a" + std::string(3000, 'b') + "c");
 }
 
 TEST_F(KeptState, ALoadThatMissesTheStoreServesNobodyUntilItIsCorrected) {
-  expectNoServiceAfterALoad<CachingLoads>();
+  expectAStopAtALoad<CachingLoads>();
+  EXPECT_EQ(shown(start(three.options[2], 2).propose("c")), "a" + std::string(3000, 'b') + "c");
+}
+
+struct Halving : Store {
+  using Store::Store;
+  void load(SnapshotSource& source) {
+    apply(source.read(source.left() / 2));
+    source.read(source.left());
+  }
+  void onTimeSet(Duration, Duration) {}
+};
+
+TEST_F(KeptState, ARestoreThroughAWrongLoadFailsUntilItIsCorrected) {
+  const std::string backup = one.scratch / "backup";
+  ASSERT_TRUE(start(one.options[0], 0).propose("abcd") && replicas.at(0).backup(backup));
+  const auto halving = [this] { return Halving(places[1]); };
+  EXPECT_THAT(shown(Replica<Halving>::restore(one.options[1], backup, halving)),
+              HasSubstr("to the class. Run restore() again."));
+  ASSERT_TRUE(Replica<Store>::restore(one.options[1], backup, [this] { return Store(places[1]); }));
+  EXPECT_EQ(shown(start(one.options[1], 1).propose("e")), "abcde");
+}
+
+TEST_F(KeptState, ARecoveryThroughAWrongLoadFailsUntilItIsCorrected) {
+  expectAStopAtALoad<Merging>();
+  replicas.clear();
+  const std::string data = three.options[2].data;
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_THAT(shown(Replica<Merging>::recover(data, [this] { return Merging(places[2]); })),
+                HasSubstr("Let load() delete the old data"));
+  }
+  ASSERT_TRUE(Replica<Store>::recover(data, [this] { return Store(places[2]); }));
+  EXPECT_EQ(shown(start(three.options[2], 2).propose("c")), "a" + std::string(3000, 'b') + "c");
 }
 
 TEST_F(KeptState, TheDataOfAnOnlyFounderReachesThoseThatJoin) {

@@ -63,7 +63,7 @@ Result<std::uint64_t> changeFolder(wal::Folder& folder, node::Marker work, const
     return failure(node::codeOf(cluster.error()), cluster.error().message);
   } catch (...) {
     return failure(Error::Code::Exception,
-                   folder.pathOf("") + ": " + exceptionSentence("The state machine"));
+                   folder.pathOf("") + ": " + exceptionSentence("The state machine") + ".");
   }
 }
 
@@ -108,7 +108,8 @@ Result<> withNewMachine(const Member::MakeMachine& make, const std::string& fail
       return rescue([&]() -> auto& { return *(made = make()); });
     });
   } catch (...) {
-    return notDone(Error::Code::Exception, failure + " " + exceptionSentence("The state machine"));
+    return notDone(Error::Code::Exception,
+                   failure + " " + exceptionSentence("The state machine") + ".");
   }
 }
 

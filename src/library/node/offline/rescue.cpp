@@ -257,6 +257,7 @@ wal::Result<std::uint64_t> restoreAlone(wal::Folder& folder, const GetMachine& g
     return std::unexpected(allowed.error());
   if (const wal::Result<> loaded = loadBackup(machine, restore, **rollback); !loaded)
     return std::unexpected(loaded.error());
+  machine.checkLoad();
   if (restore.time) machine.onTimeSet(*restore.time, *restore.time);
   wal::Result<wal::Log> log = readLog(folder, roster, Settings().segmentBytes);
   if (!log) return std::unexpected(log.error().followedBy("Restore into a new directory."));

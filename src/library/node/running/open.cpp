@@ -196,8 +196,7 @@ wal::Result<> beginStore(const Settings& settings, Recovered& it) {
     if (!saved) return std::unexpected(saved.error());
     it.resumed = *saved;
   }
-  if (it.resumed.applied.index != Index{0})  // after a load
-    commitStore(it.directory.folder(), it.state, it.resumed.applied);
+  if (it.resumed.applied.index != Index{0}) it.state.commit(it.resumed.applied);  // after a load
   return {};
 }
 

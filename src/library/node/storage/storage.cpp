@@ -229,7 +229,9 @@ bool Storage::finishSaving() {
     if (log_.problem().empty() && log_.durableSnapshot() < saved) return false;
   }
   removeOldFiles(0);
-  return !isRemoving();
+  // Snapshots are removed behind a save or load, which the stop is about to end.
+  const bool isBehindJob = applier_.isSaving() || !applier_.isMachineAvailable();
+  return !oldSegments_.isBusy() && (!oldSnapshots_.isBusy() || isBehindJob);
 }
 
 const char* Storage::budgetInUse() const {
