@@ -165,10 +165,12 @@ endif()
 # The lab: the core as WebAssembly, and its page in a browser.
 if(TARGET raftlab)
   file(GLOB subjects CONFIGURE_DEPENDS tests/lab/*.test.mjs)
+  set(long_in_lab course dead-ends inevitability keys lesson long measures moment open play random
+                  site steady stories too-late work)
   foreach(subject IN LISTS subjects)
     get_filename_component(name "${subject}" NAME_WE)
     set(tier SLOW)
-    if(name MATCHES "^(course|dead-ends|inevitability|keys|long|measures|too-late)$")
+    if(name IN_LIST long_in_lab)
       set(tier THOROUGH)
     endif()
     raftlab_script_test(NAME lab/${name} ${tier} NEEDS ${product}

@@ -10,6 +10,10 @@ set(RAFTLAB_SANITIZED_IN_CI
     "^[a-z]+/(posix|kv|machine|wal|node|runtime|sqlite|redis|serve|torment|simulator)/"
     "^core/raft/(assert|codec|command|configuration|log|log_compaction|one_of|server_set)_test")
 set(RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI "raftlab|raftlab-small|own_rules|bank_hunt")
+if(RAFTLAB_THREADED_TESTS)  # CI has no time to compile the server a third time
+  set(RAFTLAB_SANITIZED_IN_CI "^library/")
+  string(APPEND RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI "|raftlab-server")
+endif()
 list(JOIN RAFTLAB_SANITIZED_IN_CI "|" RAFTLAB_SANITIZED_IN_CI)
 
 # The tests of these floors use no support of those below, such as the node's simulator.
@@ -232,8 +236,8 @@ function(raftlab_script_test)
 
   # See RAFTLAB_SANITIZED_IN_CI.
   set(left_out "^autograder/|<TARGET_FILE:(${RAFTLAB_PROGRAMS_NOT_SANITIZED_IN_CI})>")
-  if(test_THOROUGH OR
-     (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND "${test_NAME} ${files}" MATCHES "${left_out}"))
+  if(test_THOROUGH OR (CMAKE_BUILD_TYPE STREQUAL Sanitizers AND
+                       (test_SLOW OR "${test_NAME} ${files}" MATCHES "${left_out}")))
     set_tests_properties(${test_NAME} PROPERTIES LABELS thorough)
   elseif(test_SLOW)
     set_tests_properties(${test_NAME} PROPERTIES LABELS slow)

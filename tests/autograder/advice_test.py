@@ -9,14 +9,14 @@ import sys
 import unittest
 
 from autograder.support import ROOT, add_case, grade
-from support.marks import SLOW, mark
+from support.marks import THOROUGH, mark
 
 PROGRAMS = ROOT / "tests/autograder/programs"
 sys.path.insert(0, str(PROGRAMS))
 import blame  # noqa: E402
 import first_hour  # noqa: E402
 
-MARK = mark(tier=SLOW, sanitizers=False)
+MARK = mark(tier=THOROUGH, sanitizers=False)
 EFFORT = int(os.environ.get("RAFTLAB_EFFORT", "100"))
 # Each with the test that finds it, and the seeds.
 USUAL = {

@@ -10,7 +10,7 @@ import unittest
 from xml.etree import ElementTree
 
 from autograder.support import GRADING, grade, outcomes, run
-from support.marks import SLOW, mark
+from support.marks import THOROUGH, mark
 
 REFERENCE = (sys.executable, GRADING / "python" / "reference.py")
 SKELETON = (sys.executable, GRADING / "python" / "my_raft.py")
@@ -72,7 +72,7 @@ class Time(InAFolder):
         shutil.copy(GRADING / "python" / "raftlab.py", self.folder)
         return sys.executable, self.folder / "bug.py"
 
-    @mark(tier=SLOW, sanitizers=False)
+    @mark(tier=THOROUGH, sanitizers=False)
     def test_later_hangs_get_less_time_and_cost_no_other_test(self):
         flags = ("--keep-going", "--seeds", "1..3")
         _, hung = grade(self.with_bug("while True: pass"), *flags)

@@ -59,6 +59,7 @@ class Gaps(Course):
                          ["failed", "passed"])
 
 
+@mark(tier=THOROUGH)
 class Notes(Course):
     def test_each_departure_passes_with_its_note(self):
         for name, (_, test, words, *_) in departures.DEPARTURES.items():
@@ -123,6 +124,7 @@ grader: {{rules: strict}}
     def test_a_store_that_grows_fails(self):
         self.check_mistakes(("size",))
 
+    @mark(tier=THOROUGH)
     def test_each_mistake_with_clients_fails_by_its_rule(self):
         self.check_mistakes(("fresh read", "once", "answers", "reply"))
 

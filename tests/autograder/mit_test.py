@@ -37,9 +37,11 @@ class Correct(LabTest):
             self.assertIn("the log from rf.log, the snapshot's index from rf.log[0].Index",
                           self.expect_pass("--seeds", seeds, year=year))
 
+    @mark(tier=THOROUGH)
     def test_a_lab_without_a_module_runs(self):
         self.expect_pass("--topic", "command", year=2020)
 
+    @mark(tier=THOROUGH)
     def test_an_init_runs_in_a_file_with_a_name_of_the_tester(self):
         lab = write_lab(self.folder / "lab 2025")
         (lab / "src/raft1/server.go").write_text(
@@ -47,6 +49,7 @@ class Correct(LabTest):
         self.expect_pass("--topic", "election", "--seeds", "1",
                          raft=edited('rf.term, rf.role == "leader"', "rf.term, rf.role == leads"))
 
+    @mark(tier=THOROUGH)
     def test_misleading_fields_are_not_read_and_cost_no_point(self):
         raft = edited("votedFor", "choice", "commitIndex", "safe", "rf.log", "rf.entries",
                       "\tlog  ", "votedFor, commitIndex int; log, entries ")
@@ -69,6 +72,7 @@ class Correct(LabTest):
             self.assertEqual(done.stdout + done.stderr, "")
 
 
+@mark(tier=THOROUGH)
 class Mistakes(LabTest):
     def check(self, test, words, *edits):
         report = self.grade("--topic", test, raft=edited(*edits))
@@ -105,6 +109,7 @@ for name, mistake in MISTAKES.items():
     add_case(Mistakes, name, Mistakes.check, *mistake)
 
 
+@mark(tier=THOROUGH)
 class Class(LabTest):
     def check_languages(self, *flags):
         work = self.folder / "submissions"
@@ -124,7 +129,6 @@ class Class(LabTest):
     def test_the_script_takes_any_language(self):
         self.check_languages()
 
-    @mark(tier=THOROUGH)
     def test_it_builds_as_the_other_user(self):
         if os.geteuid() == 0:
             self.check_languages("--user", "nobody")

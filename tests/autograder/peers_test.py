@@ -9,7 +9,7 @@ import tempfile
 import unittest
 
 from autograder.support import ROOT, grade, outcomes
-from support.marks import SLOW, mark
+from support.marks import SLOW, THOROUGH, mark
 
 MARK = mark(tier=SLOW, sanitizers=False, each_alone=True)
 ADAPTERS = ROOT / "tests/autograder/programs"
@@ -56,6 +56,7 @@ class Etcd(unittest.TestCase):
     def test_it_passes(self):
         self.expect_pass()
 
+    @mark(tier=THOROUGH)
     def test_it_passes_with_pre_vote_and_check_quorum(self):
         self.expect_pass("-prevote")
 
@@ -66,6 +67,7 @@ class Etcd(unittest.TestCase):
 
 @unittest.skipUnless(version_of("pysyncobj") == "0.3.11",
                      "PySyncObj 0.3.11 is missing (python3-pysyncobj of Debian 12)")
+@mark(tier=THOROUGH)
 class PySyncObj(unittest.TestCase):
     def test_it_solves_the_challenge_but_forgets_its_term_and_vote(self):
         # The journal holds the log and the commit index. Lines 156 and 157 of syncobj.py begin

@@ -7,7 +7,7 @@ import tempfile
 import unittest
 
 from autograder.support import GRADING, PATIENCE, ROOT, grade, outcomes
-from support.marks import SLOW, mark
+from support.marks import SLOW, THOROUGH, mark
 from support.programs import program
 
 MARK = mark(tier=SLOW, sanitizers=False, each_alone=True)
@@ -89,6 +89,7 @@ class Solution(unittest.TestCase):
         self.assertIn("becomes Leader", done.stdout)
         self.assertIn("tests.cpp:", done.stderr)
 
+    @mark(tier=THOROUGH)
     def test_a_copy_tests_and_grades_its_own_node(self):
         self.edit("node.h", "host.persist(*this);\n    resetElectionTimer();  //",
                   "resetElectionTimer();  //")
@@ -106,9 +107,11 @@ class Solution(unittest.TestCase):
             self.assertIn("./raft 7", done.stderr)
 
     @unittest.skipUnless(shutil.which("clang-22"), "clang 22 is missing (clang-22)")
+    @mark(tier=THOROUGH)
     def test_with_clang(self):
         self.follow_the_readme("clang++-22")
 
+    @mark(tier=THOROUGH)
     def test_its_node_passes_the_grader_strictly(self):
         self.output(f"g++ -std=c++23 -O1 -Wall -Wextra -o reference '{GRADING}/cpp/reference.cpp'")
         code, report = grade(["./reference"], "--strict", folder=self.folder)

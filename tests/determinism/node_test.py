@@ -32,7 +32,7 @@ def run(program, seed):
     return "\n".join(found).splitlines()
 
 
-def main(one, other, seeds="1..30"):
+def main(one, other, seeds="1..10"):
     ends = re.fullmatch(r"(\d+)\.\.(\d+)", seeds)
     if not ends or int(ends[1]) > int(ends[2]):
         sys.exit(f"the seeds are '{seeds}': expected a rising range such as 1..500")

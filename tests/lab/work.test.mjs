@@ -91,6 +91,7 @@ test("Try again removes the clicks alone, also after a reload, and Undo reverts 
   await make(page, ["C: Crash"]);
   await append(page, "# two\n");
   await make(page, ["B: Crash"]);
+  await done(page, "B crashes");
   const text = await textOf(page);
   await reload(page);
   await page.getByRole("slider").press("End");
