@@ -1,4 +1,5 @@
 // A store that may be the last copy of its data.
+#include "node/directory/directory.h"
 #include "node/offline/rescue.h"
 #include "node/simulator/members_fixture.h"
 #include "wal/format.h"

@@ -1,4 +1,5 @@
 // A cluster of 0.17.0 whose stores all began with the same data, which no entry has.
+#include "node/directory/directory.h"
 #include "node/offline/rescue.h"
 #include "node/simulator/members_fixture.h"
 #include "wal/format.h"
