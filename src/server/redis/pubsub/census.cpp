@@ -48,6 +48,7 @@ void Census::set(std::string key, std::string value) {
 }
 
 void Census::setView(View view) {
+  awaitsView = false;
   owesAll_ |= view.isStored && !view_.isStored;
   view_ = std::move(view);
   for (const auto& [member, table] : reported_) {

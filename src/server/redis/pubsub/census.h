@@ -44,6 +44,8 @@ class Census {
     std::set<std::uint32_t> inStore = {};  // the members of which it has any
   };
 
+  // The server sets it, and setView() clears it. Until then, other members may exist.
+  bool awaitsView = false;
   // The server sets it. It asks for takeRequest(), later.
   std::function<void()> onChange = [] {};
   // The server sets it, too. It ends holdUntilReported() for a client, which may have left.
@@ -81,7 +83,7 @@ class Census {
   using Table = std::map<std::string, std::string, std::less<>>;
 
   void set(std::string key, std::string value);
-  bool hasReaders() const { return !view_.others.empty() || view_.isStored; }
+  bool hasReaders() const { return awaitsView || !view_.others.empty() || view_.isStored; }
   bool hasNews();
   std::string takeReportOfGone();
   std::string send(const std::vector<std::string>& words);

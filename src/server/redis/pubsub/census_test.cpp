@@ -167,6 +167,17 @@ TEST_F(Censuses, HoldAConfirmationUntilAllCountIt) {
   EXPECT_EQ(ask("publish abc x\npublish a*c x"), ":6\r\n:2\r\n");
 }
 
+TEST_F(Censuses, HoldAConfirmationAtAMemberThatHasNotSeenItsPeersYet) {
+  census(1).setView({.self = 1});
+  census(1).awaitsView = true;
+  members[1].talk(*one, "subscribe a\n");
+  EXPECT_TRUE(census(1).holds(11));
+  setView(1, true);
+  exchange();
+  EXPECT_FALSE(census(1).holds(11));
+  EXPECT_EQ(askScript("publish", "a"), ":1\r\n");
+}
+
 TEST_F(Censuses, ListTheNamedClientsOfAllMembers) {
   members[1].talk(*one, "client setname worker\n");
   exchange();

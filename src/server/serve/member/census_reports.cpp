@@ -8,6 +8,7 @@ namespace raft::serve {
 CensusReports::CensusReports(runtime::Member& member, redis::ServerContext& service,
                              std::function<void(std::function<void()>)> post)
     : member_(member), service_(service), census_(service.census) {
+  census_.awaitsView = true;
   census_.onChange = [this, post = std::move(post)] {
     if (std::exchange(isPosted_, true)) return;
     post([this] {
@@ -36,6 +37,9 @@ void CensusReports::tick() {
   if (const redis::Dataset* data = service_.data()) view.inStore = data->subscribers.members();
   // Before that, it may not know the members whose reports it has applied.
   if (mayReport_) census_.setView(std::move(view));
+  // No report can come, so no client waits for one.
+  if (census_.awaitsView && (!status.leader || service_.version().value < 3))
+    census_.onAnswer(false);
   // No event tells of the snapshot that a start has loaded.
   if (status.leader && !std::exchange(hasSeenLeader_, true) && status.snapshotIndex.value != 0) {
     census_.onSnapshotLoaded();
