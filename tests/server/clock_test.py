@@ -24,6 +24,9 @@ class Clocks(ServerTest):
     def restart(self, member, hours=0):
         """libfaketime cleans up only after a clean stop."""
         member.stop()
+        self.start(member, hours)
+
+    def start(self, member, hours):
         plain = member.command
         if hours:
             member.command = ["env", f"LD_PRELOAD={FAKETIME[0]}", f"FAKETIME=+{hours}h",
@@ -41,7 +44,7 @@ class Clocks(ServerTest):
         until(lambda: member.call("GET", "short") is None, "the end of the lock")
 
     def single_whose_time_is_ahead(self):
-        member = self.single(*PATIENT)
+        member = self.single(*PATIENT, "--max-version", 6)
         self.restart(member, hours=8)
         self.assertEqual(member.call("SET", "lock", "x", "EX", 2 * HOUR), "OK")
         self.restart(member)
@@ -74,6 +77,35 @@ class Clocks(ServerTest):
         self.assert_that_the_time_is_right(member)
         member.kill()
         self.assert_that_the_time_is_right(member.start())
+
+    def test_a_time_that_is_ahead_mends_itself_before_the_first_command(self):
+        for end in (Server.stop, Server.kill):
+            member = self.single(*PATIENT)
+            self.restart(member, hours=24)
+            self.assertEqual(member.call("SET", "lock", "x", "EX", 2 * HOUR), "OK")
+            end(member)
+            member.start()
+            self.assertEqual(member.call("SET", "token", "x", "EXAT", int(time.time()) + HOUR), "OK")
+            self.assertEqual(round(member.call("TTL", "token") / HOUR), 1)
+            self.assert_that_the_time_is_right(member)
+
+    def test_catching_up_with_a_right_clock_shortens_no_lock(self):
+        cluster = self.cluster(*PATIENT)
+        self.assertEqual(cluster.leader().call("SET", "x", 1), "OK")
+        for member in cluster:
+            member.stop()
+        # Eight hours pass, and one clock has missed them.
+        slow = cluster[0].start()
+        self.start(cluster[1], hours=8)
+        self.assertEqual(slow.call("SET", "lock", "first", "EX", HOUR), "OK")
+        self.assertEqual(lead(slow), 0)
+        self.assert_that_a_lock_ends(slow)
+        self.start(cluster[2], hours=8)
+        until(lambda: lead(slow) == 8, "the right time")
+        self.assertIsNone(slow.call("SET", "lock", "second", "NX"))
+        self.assertEqual(round(slow.call("TTL", "lock") / HOUR), 1)
+        for member in cluster:
+            member.stop()
 
     def test_a_restore_takes_the_present_time(self):
         backup = self.folder / "backup"

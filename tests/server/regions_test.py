@@ -8,7 +8,7 @@ from server.support.servers import PATIENT, Cluster
 from server.support.volumes import VolumeTest
 from server.support.wired import WiredTest
 from support.marks import THOROUGH, mark
-from support.process import until
+from support.process import PATIENCE, until
 
 MARK = mark(sanitizers=False)
 
@@ -53,6 +53,69 @@ class Standby(VolumeTest):
         self.assertEqual(self.standby.start().call("INCR", "x"), 3)
         only, = json.loads(self.standby.call("RAFT", "STATUS", "JSON"))["members"]
         self.assertEqual((only["voter"], only["standby"]), (True, False))
+
+    def test_the_round_trip_to_the_standby_and_back(self):
+        main, standby = self.voters, self.standby
+        as_standby = standby.command
+        for member in main:
+            member.kill()
+        standby.stop()
+        printed = self.run_program("recover", "--yes", "--retire-old-cluster", "--data", standby.data)
+        self.assertRegex(printed.stdout, r"Last write:  \d{4}-\S+Z, \d+ m?s ago\n(?s:.*)Recovered")
+        standby.command = [each for each in as_standby if each != "--standby"]
+        self.intend([standby])
+        self.assertEqual(standby.start().call("INCR", "x"), 2)
+
+        self.intend(main)
+        for member in main:
+            self.expect_refusal(member, "has retired")
+            member.data.rename(f"{member.data}.old")
+        for member in main:
+            member.start()
+        until(lambda: f"add {standby.peer}" in main[0].info()["raft_problem"], "their wait")
+        self.intend([*main, standby])
+        for member in main:
+            member.stop()
+            member.start()
+        self.await_voters([*main, standby])
+        self.assertEqual(main[0].call("INCR", "x"), 3)
+
+        standby.run.asked_to_end = True
+        self.assertIn("removed", self.admin(main[0], "remove", standby.peer))
+        standby.run.child.wait(PATIENCE)
+        standby.data.rename(f"{standby.data}.old")
+        standby.command = as_standby
+        self.assertEqual(standby.start().call("INCR", "x"), 4)
+        until(lambda: "Standby" in self.admin(main[0], "status"), "the standby")
+
+    def test_a_recovery_keeps_a_way_back(self):
+        self.standby.stop()
+        self.run_program("recover", "--yes", "--data", self.standby.data)
+        way_back = self.standby.data / "before-recovery-1"
+        files = {each.name: each.read_bytes() for each in way_back.iterdir()}
+        for member in self.voters:
+            member.stop()
+        self.assertEqual(self.standby.start().call("INCRBY", "x", 10), 11)
+        self.standby.stop()
+        self.assertEqual({each.name: each.read_bytes() for each in way_back.iterdir()}, files)
+        self.standby.data.rename(self.folder / "recovered")
+        (self.folder / "recovered" / way_back.name).rename(self.standby.data)
+        for member in (*self.voters, self.standby):
+            member.start()
+        self.assertEqual(self.standby.call("INCR", "x"), 2)
+
+    def test_old_hosts_that_boot_grant_no_lock_even_without_the_flag(self):
+        for member in self.voters:
+            member.kill()
+        self.standby.stop()
+        self.run_program("recover", "--yes", "--data", self.standby.data)
+        self.assertEqual(self.standby.start().call("SET", "lock", "new", "NX"), "OK")
+        for member in self.voters:
+            member.start()
+        for member in self.voters:
+            self.assertRegex(member.call("SET", "lock", "old", "NX"), "^-CLUSTERDOWN .*no client")
+            until(lambda: member.info("replication")["role"] == "slave", "its role")
+        self.assertEqual(self.standby.call("GET", "lock"), "new")
 
 
 class Flags(VolumeTest):

@@ -2,7 +2,7 @@
 
 import subprocess
 
-from server.support.servers import PATIENT, ServerTest, encode, paused
+from server.support.servers import PATIENT, STEADY, ServerTest, encode, paused
 from support.process import PATIENCE, until
 
 DISMISSAL = "closes its clients' connections"
@@ -98,6 +98,17 @@ class Answers(ServerTest):
         self.assertIn("s_down", sentinels_at(third)[f"127.0.0.1:{first.port}"]["flags"])
         third.call("PUBLISH", "mark", 2)
         self.assertEqual([all_channels.read().plain()[3] for _ in range(2)], ["1", "2"])
+
+    def test_a_leader_with_a_higher_priority_is_announced(self):
+        cluster = self.cluster(*PATIENT, *STEADY)
+        far, (near, asked) = cluster.leader(), cluster.followers()
+        near.stop()
+        until(lambda: len(sentinels_at(asked)) >= 1, "the leader's address")
+        switches = asked.client()
+        switches.call("SUBSCRIBE", "+switch-master")
+        near.start("--priority", 1)
+        self.assertEqual(switches.read().plain()[2],
+                         f"raftlab 127.0.0.1 {far.port} 127.0.0.1 {near.port}")
 
 
 class Advertised(ServerTest):

@@ -95,6 +95,22 @@ class Leaders(WiredTest):
         within(10, lambda: events(leader, "alarmRaised", alarm="commitStalled"),
                "the alarm commitStalled")
 
+    def test_a_member_that_lags_on_a_thin_link_closes_its_caches(self):
+        cluster = self.wired_cluster()
+        leader, member = cluster.leader(), cluster.followers()[0]
+        cache = member.client()
+        cache.call("HELLO", 3)
+        self.assertEqual(cache.call("CLIENT", "TRACKING", "ON"), "OK")
+        self.assertIsNone(cache.call("GET", "key"))
+        self.wire.limit(self.wire.hosts, [member.host], 1_000_000)
+        for number in range(50):
+            self.assertEqual(leader.call("SET", number, random.randbytes(100_000)), "OK")
+        self.assertEqual(leader.call("SET", "key", "new"), "OK")
+        begin = time.monotonic()
+        self.assertEqual(cache.input.read(), b"")  # until the connection ends
+        self.assertLess(time.monotonic() - begin, 6)
+        within(2, lambda: '"health":"lagging"' in leader.call("RAFT", "STATUS", "JSON"), "its lag")
+
     def test_a_member_that_is_cut_from_the_leader_alone_closes_its_connections(self):
         cluster = self.wired_cluster()
         leader, member = cluster.leader(), cluster.followers()[0]

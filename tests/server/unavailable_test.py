@@ -49,7 +49,13 @@ class SetUp(failover.FailoverTest):
                     client.call(*command)
             with member.connect() as client:
                 client.send(encode("SELECT", 1) + encode("CLIENT", "SETNAME", "a") + encode("PING"))
-                self.assertEqual([client.read().plain() for _ in range(3)], ["OK", "OK", "PONG"])
+                self.assertEqual([client.read().plain() for _ in range(2)], ["OK", "OK"])
+                self.assertRegex(client.read().plain(), "^-CLUSTERDOWN")
+            with member.connect() as client, self.assertRaises(ConnectionError):
+                client.call("HELLO", 3)
+            self.assertEqual(member.info("replication")["role"], "slave")
+            self.assertIn("recover", member.info()["raft_problem"])
+            self.assertNotIn("recover", member.call("GET", "a"))
 
     def test_client_kill_user_reaches_every_member(self):
         self.assertEqual(self.home.call(*USER), "OK")

@@ -73,6 +73,11 @@ struct SetTime {
   std::uint64_t requestId = 0;  // by which the member that has asked knows it
   std::uint64_t time = 0;       // as in a stamp
 };
+// Moves the cluster's time ahead from that of its own stamp, because the clocks have jumped. The
+// machine learns that this time has not passed. Only a service writes it (node/service_settings.h).
+struct AdvanceTime {
+  std::uint64_t time = 0;  // as in a stamp
+};
 // As AddMember, for a member that gets no vote.
 struct AddStandby {
   AddMember member = {};
@@ -81,9 +86,9 @@ struct PromoteStandby {  // makes it an ordinary member, which votes once it has
   ServerId id = 0;
 };
 
-using Payload =
-    std::variant<CommandBatch, Bootstrap, UpdateMember, AddMember, BeginRemoval, FinishRemoval,
-                 CompareDigests, RaiseVersion, SetTime, AddStandby, PromoteStandby, ClientBatch>;
+using Payload = std::variant<CommandBatch, Bootstrap, UpdateMember, AddMember, BeginRemoval,
+                             FinishRemoval, CompareDigests, RaiseVersion, SetTime, AddStandby,
+                             PromoteStandby, ClientBatch, AdvanceTime>;
 
 // The command of a log entry: an encoded Payload, with the cluster's time and a random seed.
 struct StampedPayload {

@@ -116,6 +116,8 @@ ReplicatedState::Applied ReplicatedState::apply(Index index, std::string_view st
       return raise(kind);
     } else if constexpr (std::same_as<Kind, SetTime>) {
       return setTime(index, kind);
+    } else if constexpr (std::same_as<Kind, AdvanceTime>) {
+      return advanceTime(index, kind);
     } else {
       change(kind);
       return {Effect::Members};
@@ -181,6 +183,13 @@ ReplicatedState::Applied ReplicatedState::setTime(Index index, const SetTime& se
     if (index > skipped_) callNamed("onTimeSet", [&] { machine_->onTimeSet(before, time()); });
   }
   return {.effect = Effect::TimeSet, .requestId = set.requestId};
+}
+
+ReplicatedState::Applied ReplicatedState::advanceTime(Index index, const AdvanceTime& advance) {
+  const Duration before = time();
+  state_.time = std::max(state_.time, std::min(advance.time, farthest));
+  if (index > skipped_) callNamed("onTimeSet", [&] { machine_->onTimeSet(before, time()); });
+  return {.effect = Effect::TimeSet};
 }
 
 std::optional<std::uint64_t> ReplicatedState::digest() const {

@@ -122,6 +122,7 @@ class ReplicatedState {
   std::string applyCommand(const Context& context, std::string_view command);
   Applied raise(const RaiseVersion& raise);
   Applied setTime(Index index, const SetTime& set);
+  Applied advanceTime(Index index, const AdvanceTime& advance);
   bool acceptIfNext(const CommandBatch& batch);
   void change(const Bootstrap&);
   void change(const UpdateMember&);

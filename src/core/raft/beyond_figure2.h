@@ -52,6 +52,7 @@ struct BeyondFigure2 : Figure2, Extensions {
   // hooks.cpp: where Figure 2's rules call the extensions.
   Time nextDeadline() const;  // by the server's own clock
   bool mustStepDown(Time now, Effects& out);
+  void drawTerm();
   bool isAstray(const Envelope&) const;
   // Whether a term is so high that elections could overflow it. Only a forged message has one.
   static bool isTooFar(Term term) { return term > Term{farthest}; }

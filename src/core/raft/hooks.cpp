@@ -6,6 +6,7 @@
 #include <bit>
 
 #include "raft/beyond_figure2.h"
+#include "raft/drawn_term.h"
 #include "raft/tell.h"
 
 namespace raft {
@@ -90,6 +91,11 @@ void BeyondFigure2::beginLeading(Time now, Effects& out) {
     log.append(Entry::noop(currentTerm));
     out.tell([&] { return appended(*this, log.lastIndex(), Source::Election); });
   }
+}
+
+// A candidate has just incremented its term.
+void BeyondFigure2::drawTerm() {
+  if (settings.beyond.drawsTerms) currentTerm = drawnTermAfter(currentTerm - 1, random.next());
 }
 
 void BeyondFigure2::leaveTerm(Effects& out) {

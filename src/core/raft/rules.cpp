@@ -109,6 +109,7 @@ void Figure2::on(const Propose& proposal, Time, Effects& out) {
   if (!beyond().mayStand()) return beyond().standAside(now, out);
   out.tell([&] { return candidacy(*this, more); });
   ++currentTerm;
+  beyond().drawTerm();
   votedFor = id;
   beyond().leaveTerm(out);
   role = Candidate{.votesResponded = {id},

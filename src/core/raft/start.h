@@ -81,6 +81,8 @@ struct SettingsExtensions {
   // Whether a leader tells idle followers of a commit at once, and not with its next heartbeat.
   // That costs messages, and helps if followers answer clients.
   bool announceCommits = false;
+  // Whether a candidate draws its term, so that no restored copy uses it again (drawn_term.h).
+  bool drawsTerms = false;
 };
 
 // The settings of a server. problem() checks them.

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "raft/drawn_term.h"
 #include "raft/server.h"
 #include "text/text.h"
 
@@ -20,15 +21,19 @@ class Names {
  public:
   Names() = default;
   // names[0] is for server 1. A server without a name is s<id>.
-  explicit Names(std::vector<std::string> names) : names_(std::move(names)) {}
+  explicit Names(std::vector<std::string> names, bool areTermsDrawn = false)
+      : names_(std::move(names)), areTermsDrawn_(areTermsDrawn) {}
 
   std::string of(ServerId server) const;
   std::string of(std::optional<ServerId> server) const;  // "nobody" if there is none
   // "A", "A and B", "A, B and C"; "nobody" for the empty set.
   std::string of(const ServerSet& servers) const;
+  // As people read it.
+  Term shown(Term term) const { return areTermsDrawn_ ? numberOf(term) : term; }
 
  private:
   std::vector<std::string> names_;
+  bool areTermsDrawn_ = false;
 };
 
 std::string text(std::uint64_t number);

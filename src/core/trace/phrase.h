@@ -107,6 +107,8 @@ class Phrase {
         out.holds = value.has_value();
         return out;
       }
+    } else if constexpr (std::same_as<T, Term>) {
+      return gap(names_.shown(value).value);
     } else if constexpr (isCounter<T>) {
       return gap(value.value);
     }

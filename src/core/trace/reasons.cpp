@@ -22,7 +22,10 @@ struct ForReason {
 
   // The received message. Requires that there is one.
   const Envelope& envelope() const { return std::get<Envelope>(step.input); }
-  std::string place(Index index) const { return placeIn(its.log, index); }
+  std::string place(Index index) const {
+    if (index < its.log.baseIndex()) return placeIn(its.log, index);
+    return entryText(index, at.names.shown(its.log.term(index)));
+  }
 
   Texts share(const ServerSet& servers) const {
     return {{"share", shareText(servers, configuration)}};
@@ -86,9 +89,9 @@ struct ForReason {
   }
   std::string lastOfCandidate() const {
     const auto* vote = std::get_if<RequestVote::Request>(&envelope().message);
-    if (vote) return entryText(vote->lastLogIndex, vote->lastLogTerm);
+    if (vote) return entryText(vote->lastLogIndex, at.names.shown(vote->lastLogTerm));
     const auto& preVote = std::get<PreVote::Request>(envelope().message);
-    return entryText(preVote.lastLogIndex, preVote.lastLogTerm);
+    return entryText(preVote.lastLogIndex, at.names.shown(preVote.lastLogTerm));
   }
   // Why it withholds its vote.
   std::string hearsLeader() const {

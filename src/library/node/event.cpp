@@ -69,6 +69,7 @@ constexpr auto alarmLabels = std::to_array<AlarmLabel>({
     {Error::Code::FilesLost, "filesLost", "The data directory has all its files again."},
     {Error::Code::MixedHistories, "mixedHistories", "No undone membership change is known now."},
     {Error::Code::DiskSlow, "diskSlow", "This member's disk is not known to be slow now."},
+    {Error::Code::Busy, "busy", "Long commands are not known to delay this member now."},
     {Error::Code::FetchFails, "fetchFails", "This member no longer waits for a snapshot."},
     {Error::Code::CommitStalled, "commitStalled", "Commits are no longer stalled at this member."},
 });

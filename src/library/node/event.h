@@ -133,7 +133,8 @@ struct VersionRaised {
   MachineVersion version = 1;  // the new version
   Index index = 0;             // the entry that raised it, or the last one of a loaded snapshot
 };
-// The cluster's time was reset to a majority's clocks, at an operator's request.
+// The cluster's time was reset to a majority's clocks: at an operator's request, or by the server
+// after a jump of the clocks.
 struct TimeSet {
   Index index = 0;  // the entry that reset it
 };

@@ -51,6 +51,9 @@ class Host {
   // Runs `work` on the worker, and afterwards `then` on the node's thread.
   virtual void run(Worker worker, std::function<void()> work, std::function<void()> then) = 0;
 
+  // Within the `then` of a job of the log: when its work has ended.
+  virtual Time logWorkEndedAt() { return now(); }
+
   // Logs an event for the operator.
   virtual void report(const Event& event) = 0;
   // Returns the last measurement, without waiting for the disk.

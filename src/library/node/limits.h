@@ -170,6 +170,9 @@ constexpr int timeoutsBetweenDials = 3;  // at most
 constexpr int dialsPerTimeout = 2;       // at least, for member 1
 // A probe goes to an address of `cluster` or `join` that belongs to no member.
 constexpr int timeoutsBetweenProbes = 10;
+constexpr int timeoutsBetweenRetirements = 2;  // of probes at the addresses of a retired cluster
+constexpr int timeoutsOfLag = 10;  // a member lags if its state is so much older than the leader's
+constexpr int timeoutsToConfirmLag = 2;
 constexpr int timeoutsUntilRejectionEnds = 30;
 constexpr int timeoutsUntilBootstrap = 4;  // without a sign of a cluster
 constexpr int timeoutsOfDuplicateAlarm = 100;
@@ -256,6 +259,8 @@ static_assert(1 < dialsPerTimeout && dialsPerTimeout <= heartbeatsPerTimeout,
               "a wiped founder is dialled before it can elect itself");
 static_assert(timeoutsUntilDisconnect + timeoutsBetweenProbes < timeoutsUntilRejectionEnds,
               "a peer repeats its rejection before that ends");
+static_assert(timeoutsBetweenRetirements < timeoutsUntilBootstrap,
+              "a successor reaches an empty member before that creates a cluster");
 static_assert(timeoutsBetweenDials < timeoutsUntilBootstrap,
               "a cluster dials a wiped member before that can create another");
 static_assert(timeoutsToGatherDigests < timeoutsBetweenDigests,

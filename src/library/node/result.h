@@ -172,6 +172,9 @@ struct Error {
     RequestIdUsed,
     // raft::sqlite::Database has refused the SQL. The message has the reason.
     BadSql,
+    // Warning: commands or reads have kept this member from noticing two of its last three log
+    // writes for 150 ms or more. Its disk is not the cause. Split the long ones.
+    Busy,
   };
   Kind kind = Kind::NotDone;  // whether the call may have taken effect
   std::string message = {};   // the cause, for people; any release may reword it

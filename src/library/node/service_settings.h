@@ -3,10 +3,12 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "machine/state_machine.h"
 #include "node/history_reports.h"
 #include "node/limits.h"
 
@@ -28,6 +30,9 @@ struct ServiceSettings {
   // of these, but gives one to a peer that asks for no admin password, as one of 0.17.0 does.
   // The list is never empty: an empty password stands for none.
   std::function<std::vector<std::string>()> clientPasswords = {};
+  // From this version on, the machine's onTimeSet() also takes a later time, and the cluster's time
+  // follows each jump of the clocks by such a call (calls/clock.h).
+  std::optional<MachineVersion> followsClocksFrom = {};
   Budgets budgets = {};
   // Whether all commands stay in memory, for a StepListener that needs them.
   bool keepsWholeLog = false;

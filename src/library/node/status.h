@@ -40,6 +40,15 @@ enum class MemberHealth : std::uint8_t {
   Diverged,     // its state differs from a majority's
   DiskFull,     // it still stores entries, in its reserved space
   FilesLost,    // it still stores entries, but its disk lacks earlier ones
+  Lagging,      // its state is over ten election timeouts older than the leader's
+};
+
+// What a member does with its clients' calls.
+enum class Standing : std::uint8_t {
+  Serves,   // they can succeed
+  Waits,    // they wait, as for a leader, so clients should use another member
+  Refuses,  // they fail at once, since its replies could be wrong
+  Stops,    // it takes no more part in its cluster
 };
 
 // One member of the cluster, as the reporting member sees it.
@@ -139,6 +148,8 @@ struct Status {
   // its lease has confirmed (Options::leaseReads), and those that had to wait for a quorum.
   std::uint64_t readsByLease = 0;
   std::uint64_t readsByQuorum = 0;
+  // Unless it serves or is being stopped, `problem` says why not.
+  Standing standing = Standing::Waits;
 };
 
 // A point in a cluster's history, from Replica::position(). It is valid at every member.

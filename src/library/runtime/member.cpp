@@ -226,20 +226,20 @@ class EventLoop final : public Member,
   void close(node::LinkId link) override { network_->close(link); }
   void run(node::Worker worker, std::function<void()> work, std::function<void()> then) override {
     const std::size_t number = std::to_underlying(worker);
-    if (worker != node::Worker::Log || !observers_.hasListener()) {
-      return workers_.run(number, std::move(work), std::move(then));
-    }
+    if (worker != node::Worker::Log) return workers_.run(number, std::move(work), std::move(then));
     // That worker has one job at a time.
     const auto timed = [this, work = std::move(work)] {
       const Time began = now();
       work();
-      lastSync_ = now() - began;
+      lastSyncEndedAt_ = now();
+      lastSync_ = lastSyncEndedAt_ - began;
     };
     workers_.run(number, timed, [this, then = std::move(then)] {
       observers_.tellListener([&](StepListener& it) { it.synced(lastSync_); });
       then();
     });
   }
+  Time logWorkEndedAt() override { return lastSyncEndedAt_; }
   void report(const node::Event& event) override {
     if (const auto* stopped = std::get_if<node::event::Stopped>(&event)) {
       whyStopped_ = *stopped;
@@ -387,6 +387,7 @@ class EventLoop final : public Member,
   node::event::Stopped whyStopped_ = {};
   DiskMeter disk_;
   Duration lastSync_ = {};
+  Time lastSyncEndedAt_ = {};
 
   std::atomic<bool> isStopRequested_ = false;
   std::mutex joinMutex_;

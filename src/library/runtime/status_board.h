@@ -64,6 +64,7 @@ class StatusBoard {
   // Nothing updates these fields any more, so they would soon be wrong.
   static void forgetCluster(Status& status) {
     status.role = RoleName::Follower;
+    status.standing = Standing::Stops;
     status.leader.reset();
     status.failureTolerance = 0;
     for (MemberStatus& member : status.members) {

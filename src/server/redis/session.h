@@ -29,6 +29,8 @@ class Waiters;
 
 // Some clients match these words.
 constexpr std::string_view loadingError = "LOADING Redis is loading the dataset in memory";
+constexpr std::string_view givenUpError =
+    "CLUSTERDOWN This member cannot serve now. Use another one; its INFO says why.";
 
 // Names and values, as INFO and CONFIG GET list them.
 using Fields = std::vector<std::pair<std::string, std::string>>;
@@ -68,6 +70,10 @@ struct ServerContext {
   std::function<std::string(MachineVersion)> whyNotInForce = [](MachineVersion) { return ""; };
   // Whether the member loads its data, at its start or from the leader.
   std::function<bool()> isLoading = [] { return false; };
+  // Whether it has a leader, and has yet to apply much of what that has committed.
+  std::function<bool()> isCatchingUp = [] { return false; };
+  // Whether it has not served for longer than an election takes. Clients should leave it then.
+  std::function<bool()> hasGivenUp = [] { return false; };
   // The data as far as this member has applied the log. Null while it loads.
   std::function<const Dataset*()> data = [] { return nullptr; };
   // The version of that data; 1 while it loads.
@@ -85,6 +91,7 @@ struct ServerContext {
   pubsub::Broker broker = pubsub::Broker(census);
   tracking::Tracker tracker = {};
   Statistics statistics = {};
+  acl::DefaultUser defaultBeforeLoad = {};  // counts while data() is null
 
   std::map<std::uint64_t, RespSession*> sessions = {};
   std::uint64_t commandsProcessed = 0;
@@ -271,6 +278,7 @@ class RespSession {
   // session_users.cpp
   void reviewSubscriptions();
   bool changesUser(const CommandSpec& command) const;
+  bool isTurnedAway(const CommandSpec& command) const;
   bool dependsOnUsers(const CommandSpec& command) const;
   bool trustsOwnUsers(const CommandSpec& command) const;
   std::optional<PendingRequest> makeUsersRequest(const CommandSpec& command);

@@ -59,6 +59,7 @@ bool allowsSubscriptions(const acl::Rules& rules, const pubsub::Subscriber& subs
 }  // namespace
 
 void ServerContext::onUsersChanged(const acl::Users& users) {
+  defaultBeforeLoad = users.ofDefault;
   for (const auto& [id, session] : sessions) session->followUsers(users);
 }
 
@@ -73,7 +74,7 @@ void ServerContext::onCallsDenied(acl::UserId user, std::string_view address,
 
 acl::DefaultUser ServerContext::defaultUser() const {
   const Dataset* known = data();
-  return known != nullptr ? known->users.ofDefault : acl::DefaultUser();
+  return known != nullptr ? known->users.ofDefault : defaultBeforeLoad;
 }
 
 void RespSession::followUsers(const acl::Users& users) {
@@ -131,17 +132,31 @@ bool RespSession::dependsOnUsers(const CommandSpec& command) const {
     return checkUser(command) || (command.is(CommandKind::Exec) && transaction &&
                                   std::ranges::any_of(transaction->rows, runsInSession));
   }
+  // An operator must get in without a quorum: by the admin password, or else as `default`.
+  const bool hasAdminPassword = !server_.adminPasswords.empty();
   if (const auto login = loginOf(command, parser_.words())) {
-    return login->name != acl::defaultUserName ||
-           (server_.defaultUser().isOff && !server_.isAdminPassword(login->password));
+    if (login->name != acl::defaultUserName) return true;
+    return !server_.isAdminPassword(login->password) &&
+           (server_.defaultUser().isOff || (hasAdminPassword && server_.isCatchingUp()));
   }
   if (user()) return !command.has(CommandSpec::NoAuth);
-  return command.hasTrait(trait::readsUsers);
+  const bool showsOtherClients =
+      runsInSession(&command) && (command.needs.categories.bits & categoryBit("admin")) != 0;
+  return command.hasTrait(trait::readsUsers) ||
+         (showsOtherClients && !client.isAdmin && (hasAdminPassword || server_.isCatchingUp()));
+}
+
+// Libraries and load balancers take an answer to these for a member that serves.
+bool RespSession::isTurnedAway(const CommandSpec& command) const {
+  if (!command.is(CommandKind::Hello) && !command.is(CommandKind::Ping)) return false;
+  if (client.isAdmin || subscriber.isAtSentinelPort || !server_.hasGivenUp()) return false;
+  const auto login = loginOf(command, parser_.words());
+  return !login || !server_.isAdminPassword(login->password);
 }
 
 // Discovery must not wait for a quorum. A refused login must, since it ends a client library, and a
 // member that has just started has yet to apply its users. A login as `default` gets here only
-// while that user is off.
+// while that user is off, or may be.
 bool RespSession::trustsOwnUsers(const CommandSpec& command) const {
   const Dataset* data = subscriber.isAtSentinelPort ? server_.data() : nullptr;
   if (data == nullptr) return false;

@@ -34,6 +34,20 @@ TEST_F(SetTime, EachKeyKeepsTheTimeThatItHasLeft) {
   }
 }
 
+TEST_F(SetTime, EachKeyAndFieldKeepsItsTimeWhenTheTimeCatchesUp) {
+  for (int i = 1; i <= 100; ++i) say({"SET", std::to_string(i), "x", "PX", std::to_string(10 * i)});
+  say({"SET", "last", "x", "PXAT", std::to_string(never - 2)});
+  say({"HSET", "hash", "field", "x", "other", "y"});
+  say({"HPEXPIRE", "hash", "500", "FIELDS", "1", "field"});
+  setTime(server.clock + 95, server.clock + 3'600'000);
+  for (int i = 1; i <= 100; ++i) {
+    const int left = i < 10 ? -2 : 10 * i - 95;
+    EXPECT_EQ(say({"PTTL", std::to_string(i)}), ":" + std::to_string(left) + "\r\n");
+  }
+  EXPECT_EQ(say({"HPTTL", "hash", "FIELDS", "1", "field"}), "*1\r\n:405\r\n");
+  EXPECT_EQ(say({"PEXPIRETIME", "last"}), ":" + std::to_string(never - 1) + "\r\n");
+}
+
 TEST_F(SetTime, AKeyThatHasExpiredDoesNotReturn) {
   for (int i = 0; i < 3000; ++i) say({"SET", std::to_string(i), "x", "PX", "10"});
   server.clock += 20;

@@ -383,8 +383,11 @@ bool Store::isLongRead(std::string_view bytes, MachineVersion version) const {
 }
 
 void Store::onTimeSet(Duration from, Duration to, MachineVersion version) {
-  for (Keyspace& keys : data_.databasesInUse())
-    keys.setTimeBack(millisOf(from), millisOf(to), keepsAgesAtTimeSet(version));
+  for (Keyspace& keys : data_.databasesInUse()) {
+    to > from&& version >= firstVersionThatFollowsClocks
+        ? keys.setTimeAhead(millisOf(from), millisOf(to))
+        : keys.setTimeBack(millisOf(from), millisOf(to), keepsAgesAtTimeSet(version));
+  }
   tellChanges({});
 }
 

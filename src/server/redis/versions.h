@@ -21,7 +21,8 @@
 //   7   switches redelivery on in a new cluster; lets parked pops follow a flush or a swap; counts
 //       subscribers for scripts; refuses new deadlines of fields and longer names at full memory,
 //       and frees expired keys within a pipeline there; demands `showsValue` and
-//       `needsOfAllKeys` of the rows, and lists only the keys that a user's patterns match
+//       `needsOfAllKeys` of the rows, and lists only the keys that a user's patterns match;
+//       keeps each TTL when the time jumps ahead
 //
 // A released version never changes: not its commands, options, prices or words. The recorded logs
 // in tests/released/ guard that.
@@ -38,6 +39,7 @@ constexpr MachineVersion firstVersionWithUsers = 5;
 constexpr MachineVersion firstVersionWithAnyName = 6;  // see commands/absent.h
 constexpr MachineVersion firstVersionWithLogouts = 6;  // also that of `default`, by `off`
 constexpr MachineVersion firstVersionOfRedis74 = 6;
+constexpr MachineVersion firstVersionThatFollowsClocks = 7;
 
 constexpr bool undoesAtLimits(MachineVersion version) { return version.value >= 3; }
 constexpr bool pricesCacheMisses(MachineVersion version) { return version.value >= 3; }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <format>
+#include <thread>
 
 #include "raft/random.h"
 #include "text/text.h"
@@ -36,6 +37,8 @@ class LockClient {
   LockTally run() {
     for (std::uint64_t number = 1; run_.sleep(pause); ++number) {
       key_ = std::format("{}lock:{}", expiringPrefix, number);
+      isField_ = number % 2 == 0;
+      timeSets_ = testbed_.timeSets();
       const std::optional<TimedLock> lock = take();
       while (lock && run_.sleep(pause) && !hasEnded(*lock)) continue;
     }
@@ -62,13 +65,23 @@ class LockClient {
                   {.call = call, .reply = trueTime(), .isCalm = judge_.isCalmSince(begin)}};
   }
 
+  // A second field keeps the hash alive, so that only the field expires.
+  Commands commandsToTake(const std::string& millis) const {
+    if (!isField_) return {{"SET", key_, "held", "PX", millis}};
+    return {{"HSET", key_, "lock", "held", "other", "stays"},
+            {"HPEXPIRE", key_, millis, "FIELDS", "1", "lock"},
+            {"EXPIRE", key_, "10"}};
+  }
+
   std::optional<TimedLock> take() {
     const auto lifetime = std::chrono::milliseconds(500 + random_.below(2000));
-    const serve::RespClient::Words set = {"SET", key_, "held", "PX",
-                                          std::to_string(lifetime.count())};
-    std::optional<Answer> answer = ask({{"MULTI"}, {"TIME"}, set, {"EXEC"}});
-    if (!answer || answer->reply.elements.size() != 2) return std::nullopt;
-    if (answer->reply.elements[1].isError()) return std::nullopt;
+    Commands commands = {{"MULTI"}, {"TIME"}};
+    commands.append_range(commandsToTake(std::to_string(lifetime.count())));
+    commands.push_back({"EXEC"});
+    std::optional<Answer> answer = ask(commands);
+    if (!answer || answer->reply.elements.size() != commands.size() - 2) return std::nullopt;
+    if (std::ranges::any_of(answer->reply.elements, &serve::RespReply::isError))
+      return std::nullopt;
     answer->times.told = timeIn(answer->reply.elements[0]);
     checkTime(answer->times);
     return TimedLock{answer->times, lifetime};
@@ -80,13 +93,22 @@ class LockClient {
     if (!time) return false;
     time->times.told = timeIn(time->reply);
     checkTime(time->times);
-    std::optional<Answer> read = ask({{"GET", key_}});
+    std::optional<Answer> read = isField_ ? ask({{"HGET", key_, "lock"}}) : ask({{"GET", key_}});
     if (!read) return false;
     read->times.told = time->times.told;
     const bool isHeld = read->reply.kind != serve::RespReply::Kind::Null;
-    report(whyLockIsWrong(lock, read->times, isHeld));
+    const std::optional<std::string> mistake = whyLockIsWrong(lock, read->times, isHeld);
+    if (mistake && isHeld && hasTimeCaughtUp()) return true;
+    report(mistake);
     tally_.locks += isHeld ? 0 : 1;
     return !isHeld;
+  }
+
+  // A lock keeps its remaining time then, so it ends later. The members' logs are read with a
+  // delay.
+  bool hasTimeCaughtUp() const {
+    std::this_thread::sleep_for(2 * pause);
+    return testbed_.timeSets() != timeSets_;
   }
 
   void checkTime(const TimedCall& time) {
@@ -110,7 +132,9 @@ class LockClient {
   Random random_;
   const Duration startOfRun_ = trueTime() - run_.now();
   std::string key_ = {};
-  std::size_t server_ = 0;  // the server asked last
+  bool isField_ = false;        // of a hash
+  std::uint64_t timeSets_ = 0;  // before the lock was taken
+  std::size_t server_ = 0;      // the server asked last
   LockTally tally_ = {};
 };
 

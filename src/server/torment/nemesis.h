@@ -72,6 +72,7 @@ class Nemesis {
   bool wipe(ActiveFault& active);
   bool loseSpare(ActiveFault& active);
 
+  std::string serveAsStandby(std::size_t server);
   // Both return false if the run is aborted.
   bool addMember(std::size_t server, Random& random);
   bool removeMember(std::size_t server, Random& random);

@@ -70,22 +70,41 @@ bool Nemesis::transfer(ActiveFault& active) {
   return callServer(testbed_, active.victims[0], command).has_value() && leader.has_value();
 }
 
+// Clients use the standby meanwhile, as any member. Returns its ID.
+std::string Nemesis::serveAsStandby(std::size_t server) {
+  std::optional<std::string> number;
+  run_.await("the standby " + letterOf(server) + " answers a read", [&] {
+    return callServer(testbed_, server, {"GET", "none"}) && (number = numberOf(testbed_, server));
+  });
+  run_.sleep(1s);
+  return number.value_or("0");
+}
+
 bool Nemesis::addMember(std::size_t server, Random& random) {
-  const bool joins = random.below(2) == 0;
-  if (joins) {
-    testbed_.install(server, flagsToJoin());
-  } else {
-    testbed_.install(server, {"--wait-for-add"});
-    const serve::RespClient::Words command = {"RAFT", "ADD", testbed_.peerAddress(server)};
-    run_.await("RAFT ADD of " + letterOf(server) + " succeeds", [&] {
-      return callServer(testbed_, anyMemberBut(server, random), command).has_value();
+  const std::uint64_t way = random.below(3);
+  const bool isAdded = way == 0;
+  const bool isStandby = way == 1;
+  const bool isPreferred = random.below(2) == 0;
+  std::vector<std::string> flags =
+      isAdded ? std::vector<std::string>{"--wait-for-add"} : flagsToJoin();
+  if (isStandby) flags.emplace_back("--standby");
+  if (isPreferred) flags.insert(flags.end(), {"--priority", "1"});
+  testbed_.install(server, std::move(flags));
+  const auto order = [&](const std::string& verb, const std::string& whom) {
+    run_.await(std::format("RAFT {} of {} succeeds", verb, letterOf(server)), [&] {
+      return callServer(testbed_, anyMemberBut(server, random), {"RAFT", verb, whom}).has_value();
     });
-  }
+  };
+  if (isAdded) order("ADD", testbed_.peerAddress(server));
+  if (isStandby) order("PROMOTE", serveAsStandby(server));
   const std::optional<MemberNumbers> numbers = awaitAgreedVoters(testbed_, run_);
   if (!numbers) return false;
   numbers_ = *numbers;
-  run_.log(std::format("{:10} {} votes as member {}, after {}", "", letterOf(server),
-                       numbers_[server], joins ? "--join" : "RAFT ADD"));
+  run_.log(std::format("{:10} {} votes as member {}{}, after {}", "", letterOf(server),
+                       numbers_[server], isPreferred ? " with a priority" : "",
+                       isAdded     ? "RAFT ADD"
+                       : isStandby ? "a time as a standby"
+                                   : "--join"));
   return true;
 }
 

@@ -12,6 +12,7 @@
 #include "torment/election_watch.h"
 #include "torment/messaging/message_clients.h"
 #include "torment/messaging/queue_clients.h"
+#include "torment/tracking_client.h"
 
 namespace raft::torment {
 namespace {
@@ -65,6 +66,8 @@ void runWorkload(const RunPlan& plan, Testbed& testbed, RunState& run, RunRecord
     const std::jthread listeners(
         [&] { summary.messages = runMessageClients(plan.seed, messaging); });
     const std::jthread cacher([&] { summary.cache = runCacheClient(plan.seed, messaging); });
+    const std::jthread tracker(
+        [&] { summary.invalidations = runTrackingClient(plan.seed, testbed, run); });
     const std::jthread calm(
         [&](const std::stop_token& stop) { watchForCalm(stop, testbed, run, judge); });
     const std::jthread overload([&](const std::stop_token& stop) {

@@ -111,6 +111,7 @@ std::vector<std::string> notesOf(const Summary& summary) {
                   text::counted(summary.queues.delivered, "job"),
                   text::counted(summary.queues.queues, "queue"), summary.queues.lostWithReplies),
       std::format("Subscribers got {}.", text::counted(summary.messages, "message")),
+      std::format("A caching client got {}.", text::counted(summary.invalidations, "invalidation")),
       std::format("The cache had {}, and lost {} to eviction.",
                   text::counted(summary.cache.hits, "hit"),
                   text::counted(summary.cache.evicted, "key"))};
@@ -157,6 +158,7 @@ serve::Json jsonOf(const Summary& summary) {
            {{"delivered", summary.queues.delivered},
             {"lostWithReplies", summary.queues.lostWithReplies}}},
           {"messages", summary.messages},
+          {"invalidations", summary.invalidations},
           {"cache", {{"hits", summary.cache.hits}, {"evicted", summary.cache.evicted}}}};
 }
 

@@ -35,6 +35,7 @@ struct Summary {
   QueueTally queues = {};
   std::uint64_t messages = 0;  // that subscribers have received
   CacheTally cache = {};
+  std::uint64_t invalidations = 0;  // that the caching client has received
   std::optional<std::string> failure = {};
   std::optional<std::string> inconclusiveReason = {};
   bool isInterrupted = false;

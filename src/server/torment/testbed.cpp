@@ -198,6 +198,8 @@ void Testbed::readLog(Slot& slot) {
     slot.isListening |= line.event == serve::listeningEvent;
     countLine(line, slot.logCounts);
     if (line.event == "becameLeader") elections_.push_back({run_.now(), slot.server});
+    if (line.is<node::event::PriorityTransfer>()) priorityTransfers_.push_back(run_.now());
+    if (line.is<node::event::TimeSet>()) ++timeSets_;
     if (line.is<node::event::StateDiverged>()) {
       run_.fail(std::format("{} reports: {}", letterOf(slot.server), line.message));
     }
@@ -277,7 +279,16 @@ Testbed::LogCounts Testbed::logCounts(std::size_t server) const {
 
 std::vector<Election> Testbed::elections() const {
   const std::lock_guard lock(mutex_);
-  return elections_;
+  std::vector<Election> all = elections_;
+  // The logs of the two members may be read in either order.
+  for (const Duration time : priorityTransfers_) {
+    const auto next = std::ranges::find_if(all, [&](const Election& it) {
+      return time - std::chrono::milliseconds(100) <= it.time &&
+             it.time <= time + 2 * memberTimeout;
+    });
+    if (next != all.end()) all.erase(next);
+  }
+  return all;
 }
 
 std::vector<pid_t> Testbed::processes() const {

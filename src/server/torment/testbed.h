@@ -1,5 +1,6 @@
 // The servers of a run: processes of `raftlab-server serve`, with their ports, disks and clocks.
 #pragma once
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
@@ -68,7 +69,10 @@ class Testbed {
   std::string peerAddress(std::size_t server) const;
   std::filesystem::path data(std::size_t server) const;
   LogCounts logCounts(std::size_t server) const;
+  // Without those that a priority has caused.
   std::vector<Election> elections() const;
+  // How often a member has logged that the cluster's time was set.
+  std::uint64_t timeSets() const { return timeSets_; }
   std::vector<pid_t> processes() const;
   Proxy& proxy() const { return *proxy_; }
   const WallClock& clock(std::size_t server) const;  // requires hasClocks
@@ -112,6 +116,8 @@ class Testbed {
   mutable std::mutex mutex_ = {};
   std::vector<std::unique_ptr<Slot>> slots_;
   std::vector<Election> elections_ = {};
+  std::vector<Duration> priorityTransfers_ = {};
+  std::atomic<std::uint64_t> timeSets_ = 0;
   bool isClosed_ = false;
 };
 

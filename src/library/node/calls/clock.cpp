@@ -8,15 +8,18 @@
 
 #include "machine/replicated.h"
 #include "node/limits.h"
+#include "node/storage/restore_points.h"
 #include "node/words.h"
 #include "raft/quorum.h"
 
 namespace raft::node {
 
-ClusterClock::ClusterClock(Host& host, const Settings& settings, const Server& server, Links& links,
-                           Alarms& alarms, const Applier& applier)
+ClusterClock::ClusterClock(Host& host, const Settings& settings, const Roster& roster,
+                           const Server& server, Links& links, Alarms& alarms,
+                           const Applier& applier)
     : host_(host),
       settings_(settings),
+      roster_(roster),
       server_(server),
       links_(links),
       alarms_(alarms),
@@ -29,7 +32,59 @@ ClusterClock::ClusterClock(Host& host, const Settings& settings, const Server& s
 Duration ClusterClock::now() const {
   if (isBeingSet()) return majorityClock();
   const Duration running = runningTime();
-  return std::max(majorityClock(), running);
+  const Duration latest = std::max(majorityClock(), running);
+  return server_.isLeader() ? withoutJump(latest) : latest;
+}
+
+bool ClusterClock::followsClocks() const {
+  const std::optional<MachineVersion>& first = host_.serviceSettings.followsClocksFrom;
+  return first && roster_.version >= *first;
+}
+
+Duration ClusterClock::withoutJump(Duration time) const {
+  if (!origin_) return time;
+  const Duration steady = std::max(runningTime(), *origin_ + host_.bootTime().sinceOrigin());
+  return time - steady > maxClockSkew ? steady : time;
+}
+
+bool ClusterClock::mustSetBack() const {
+  if (!followsClocks() || isBeingSet()) return false;
+  const Duration earliestRight = runningTime() - maxClockSkew;
+  if (ownClock() >= earliestRight) return false;
+  ServerSet behind = {server_.id};
+  for (const auto& [id, peer] : peers_) {
+    if (!server_.configuration.isVoter(id) || !isRecent(peer, host_.now())) continue;
+    if (earliestOf(peer, host_.now()) >= earliestRight) return false;
+    behind.insert(id);
+  }
+  return isMajority(behind, server_.configuration);
+}
+
+// A follower keeps a jump in mind for a while, in case its leader fails before it has acted.
+std::optional<machine::AdvanceTime> ClusterClock::takeDueAdvance() {
+  if (!followsClocks() || isBeingSet() || !server_.leader()) return std::nullopt;
+  const Time now = host_.now();
+  const Time later = now + timeoutsUntilSetTimeRetry * settings_.electionTimeout;
+  const Duration latest = std::max(majorityClock(), runningTime());
+  if (withoutJump(latest) == latest || (!server_.isLeader() && advanceAt_ && now >= *advanceAt_)) {
+    origin_ = std::max(origin_, std::optional(latest - host_.bootTime().sinceOrigin()));
+    advanceAt_.reset();
+    return std::nullopt;
+  }
+  if (advanceAt_ && now < *advanceAt_) return std::nullopt;
+  advanceAt_ = later;
+  if (!server_.isLeader()) return std::nullopt;
+  return machine::AdvanceTime{static_cast<std::uint64_t>(latest.count())};
+}
+
+// A new leader takes commands before it has applied its log, and must know the time by then.
+void ClusterClock::onStart() {
+  const Log& log = server_.log;
+  for (Index index = log.baseIndex() + 1; index <= log.lastIndex(); ++index) {
+    onEntry(index, log[index]);
+    if (followsClocks() && index > applier_.lastApplied())
+      anchor_ = std::max(anchor_, timeOfEntry(log[index]));
+  }
 }
 
 Duration ClusterClock::corrected() const {
@@ -123,10 +178,15 @@ void ClusterClock::onEntry(Index index, const Entry& entry) {
 // A follower takes its leader's time even if that is lower, so that it makes no jump when it leads.
 // A leader would lose the time of each commit that way.
 void ClusterClock::onApplied() {
-  if (!server_.isLeader() || applier_.state().time() > runningTime()) onSet();
+  if (!server_.isLeader() || applier_.state().time() > runningTime()) takeAppliedTime();
 }
 
 void ClusterClock::onSet() {
+  origin_.reset();
+  takeAppliedTime();
+}
+
+void ClusterClock::takeAppliedTime() {
   anchor_ = applier_.state().time();
   anchoredAt_ = host_.now();
 }

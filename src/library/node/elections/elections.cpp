@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/limits.h"
+#include "raft/drawn_term.h"
 
 namespace raft::node {
 
@@ -73,24 +74,38 @@ void Elections::tick(Time now, Duration syncTime) {
 // so as a last resort the member wins an election, passes the entries on, and withdraws.
 bool Elections::maySend(const Envelope& envelope) const {
   if (!asksForVote(envelope.message)) return true;
-  if (identity_.bootstrapper.leavesOut(envelope.to)) return false;
+  if (identity_.history.withOtherHistory().contains(envelope.to)) return false;
   return !detector_.hasDiverged() ||
          host_.now() - hadLeaderAt_ >= timeoutsUntilDivergedStands * settings_.electionTimeout;
+}
+
+// The last term in which this member has voted, or has had a leader.
+Term Elections::boundTerm() const {
+  return server_.votedFor || server_.leader() ? server_.currentTerm : boundTerm_;
+}
+
+// Two candidates may draw terms with one number. People take that number for the term, and use it
+// as a fencing token, so it must not get two leaders.
+bool Elections::isSecondVote(const Message& message) const {
+  const auto* request = std::get_if<RequestVote::Request>(&message);
+  return request != nullptr && request->term > boundTerm() &&
+         numberOf(request->term) <= numberOf(boundTerm());
 }
 
 // In a term that it cannot store, a member would follow no leader, and serve not even a backup.
 bool Elections::mayReceive(const Envelope& envelope) const {
   const Message& message = envelope.message;
   if (lease.forbids(message)) return false;
-  const Bootstrapper& bootstrapper = identity_.bootstrapper;
-  if (asksForVote(message))
-    return bootstrapper.mayVoteIn(electionTermOf(message)) &&
-           !bootstrapper.leavesOut(envelope.from);
+  if (asksForVote(message)) {
+    return identity_.bootstrapper.mayVoteIn(electionTermOf(message)) && !isSecondVote(message) &&
+           !identity_.history.withOtherHistory().contains(envelope.from);
+  }
   return !std::holds_alternative<TimeoutNow::Request>(message) ||
          (log_.problem().empty() && !detector_.hasDiverged());
 }
 
 void Elections::deliver(Envelope envelope) {
+  boundTerm_ = boundTerm();
   if (server_.id != ServerId{0}) liveness.onMessage(envelope);
   forgetLeaderIfItStands(envelope);
   // With `askFirst`, the server tests the disk itself, and keeps its term.

@@ -45,6 +45,8 @@ class Elections {
 
  private:
   Time timerDueAt() const;
+  Term boundTerm() const;
+  bool isSecondVote(const Message& message) const;
   void onTimeoutNow(Envelope envelope);
   void forgetLeaderIfItStands(const Envelope& envelope);
 
@@ -58,6 +60,7 @@ class Elections {
   Step step_;
   std::optional<Envelope> heldTimeoutNow_ = {};  // during the test of the disk
   Time heldUntil_ = {};                          // by then, its leader has given up
+  Term boundTerm_ = 0;
   CrashDetector crashes_;
   TieBreaker ties_{host_, server_};
   Time hadLeaderAt_ = host_.now();  // the start time, until there is a leader

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/limits.h"
+#include "raft/drawn_term.h"
 #include "raft/quorum.h"
 
 namespace raft::node {
@@ -68,8 +69,8 @@ Candidacy Handover::candidacyOf(ServerId member) const {
 }
 
 std::uint32_t Handover::overruledPriority() const {
-  return server_.isLeader() && server_.currentTerm == notice_.term + 1 ? notice_.overruledPriority
-                                                                       : 0;
+  const bool follows = numberOf(server_.currentTerm) == numberOf(notice_.term) + 1;
+  return server_.isLeader() && follows ? notice_.overruledPriority : 0;
 }
 
 void Handover::announce(ServerId to, Initiator initiator) {
@@ -78,7 +79,7 @@ void Handover::announce(ServerId to, Initiator initiator) {
   for (const ServerId voter : isByOperator ? server_.configuration.allVoters() : ServerSet())
     notice.overruledPriority = std::max(notice.overruledPriority, candidacyOf(voter).priority);
   if (to == server_.id)
-    notice_ = {notice.term - 1, notice.overruledPriority};  // as from its predecessor
+    notice_ = {numberOf(notice.term) - 1, notice.overruledPriority};  // as from its predecessor
   node_.links.send(node_.links.to(to), notice);
 }
 

@@ -18,6 +18,7 @@ std::string sentenceOf(ServerId member, MemberHealth health) {
     case MemberHealth::Diverged: return say("has diverged");
     case MemberHealth::DiskFull: return say("has a full disk");
     case MemberHealth::FilesLost: return say("has lost files of its log");
+    case MemberHealth::Lagging: return say("lags behind the leader");
   }
   return say("is healthy");
 }
@@ -85,13 +86,15 @@ ServerSet ClusterHealth::storedAfter(Index index) const {
   });
 }
 
-void ClusterHealth::describe(Status& status) const {
+void ClusterHealth::describe(Status& status, const ServerSet& lagging) const {
   const ServerSet answering = links_.answering();
   std::uint32_t voters = 0;
   for (MemberStatus& member : status.members) {
     member.health = of(member.id, answering);
+    const bool lags = lagging.contains(member.id);
+    if (lags && member.health == MemberHealth::Healthy) member.health = MemberHealth::Lagging;
     const bool isHealthy = member.health == MemberHealth::Healthy;
-    member.isUsable = isHealthy || usable().contains(member.id);
+    member.isUsable = isHealthy || (!lags && usable().contains(member.id));
     if (isHealthy && member.isVoter) ++voters;
   }
   const std::uint32_t needed = majority(server_.configuration.allVoters().size());

@@ -36,8 +36,8 @@ class ClusterHealth {
   // The members that have stored an entry after that one. Only a leader learns that of an earlier
   // release, so a follower includes such members.
   ServerSet storedAfter(Index index) const;
-  // Fills in the fields about health.
-  void describe(Status& status) const;
+  // Fills in the fields about health. A lag steers only clients, so no other function knows it.
+  void describe(Status& status, const ServerSet& lagging) const;
 
  private:
   struct Received {

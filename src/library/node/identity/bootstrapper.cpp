@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/limits.h"
+#include "raft/drawn_term.h"
 
 namespace raft::node {
 
@@ -57,6 +58,12 @@ std::string Bootstrapper::tryToCreate() {
         "addresses.",
         unlistedOwner_, option);
   }
+  if (const std::string successor = links_.successorOfAddress(); !successor.empty()) {
+    return std::format(
+        "the cluster of {0} has retired a member at this address. To join that cluster, add {0} "
+        "to {1}. To create a new one, use other addresses.",
+        successor, option);
+  }
   const Links::Answer own = {roster_.self, links_.ownProcess(), settings_.standby};
   std::vector<MemberRecord> founders;
   std::string restorer;
@@ -99,9 +106,7 @@ void Bootstrapper::watchContacts() {
   if (isEmptyFounder && contacts.hasMetOtherCluster())
     standNotBefore_ = host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout;
   const bool hasWaited = contacts.hasTriedAll() && host_.now() >= standNotBefore_;
-  hasHadLeader_ |= server_.leader().has_value();
-  if (comparesPeers() &&
-      (histories_.isAnyBeyond(server_.currentTerm) || !histories_.withOtherHistory().empty()) &&
+  if (needsFirstLeader() && histories_.isAnyBeyond(numberOf(server_.currentTerm)) &&
       !links_.awaitsDeferredMember())
     ++ticksBesideOtherLog_;
   const std::string besideQuorum = watchOtherQuorum();
@@ -109,7 +114,10 @@ void Bootstrapper::watchContacts() {
               !links_.isLookingForOldCluster() && ticksBesideQuorum_ == 0;
   // An empty member soon forgets a cluster that it no longer sees, and then joins the other one.
   std::string sentence = ticksWithoutCluster_ == 0 ? contacts.alarm() : "";
-  whyNotServing_ = {Error::Code::OtherCluster, contacts.mustNotServe() ? sentence : ""};
+  const bool yieldsToRival = !contacts.mustNotServe() && links_.rivals().yields();
+  if (yieldsToRival) sentence = links_.rivals().whyYielding();
+  whyNotServing_ = {Error::Code::OtherCluster,
+                    contacts.mustNotServe() || yieldsToRival ? sentence : ""};
   if (roster_.founders > 1 && server_.currentTerm == Term{0} && !sentence.empty()) {
     sentence += std::format(" To join it, start this member with an empty data directory and {}.",
                             settings_.names.bootstrap);
@@ -125,28 +133,18 @@ void Bootstrapper::watchContacts() {
 
 // A member whose admission is deferred may know that a candidate runs from an earlier copy.
 bool Bootstrapper::mayVoteIn(Term term) const {
-  if (needsFirstLeader() && links_.awaitsDeferredMember()) return false;
-  // Earlier copies of a majority would use a term again, and terms would then hide that the logs
-  // differ. So the peer that has seen that term gets time to stand first.
-  return !comparesPeers() || !histories_.isAnyBeyond(std::max(term - 1, server_.currentTerm));
-}
-
-// A leader stops the members of other histories. So one that has its own majority gets time to win.
-bool Bootstrapper::leavesOut(ServerId peer) const {
-  return comparesPeers() && histories_.withOtherHistory().contains(peer);
+  if (!needsFirstLeader()) return true;
+  if (links_.awaitsDeferredMember() || links_.rivals().yieldsToSuccessor()) return false;
+  // Earlier copies of a majority would elect without a later peer, and then stop it. So that peer
+  // gets a head start, which is short, since it may be unable to win.
+  return ticksBesideOtherLog_ / heartbeatsPerTimeout >= timeoutsUntilUnresponsive ||
+         !histories_.isAnyBeyond(std::max(numberOf(term) - 1, numberOf(server_.currentTerm)));
 }
 
 // An only voter leads in any case: beside another cluster it refuses clients, but a backup needs a
 // leader.
 bool Bootstrapper::needsFirstLeader() const {
-  return !hasHadLeader_ && server_.configuration.allVoters().size() > 1;
-}
-
-// The peers' logs steer the first election only for a while, since the better one may be unable to
-// win.
-bool Bootstrapper::comparesPeers() const {
-  return needsFirstLeader() &&
-         ticksBesideOtherLog_ / heartbeatsPerTimeout < timeoutsUntilUnresponsive;
+  return !links_.rivals().hasHadLeader() && server_.configuration.allVoters().size() > 1;
 }
 
 // Returns the alarm's sentence, if the wait lasts.

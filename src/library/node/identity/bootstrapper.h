@@ -10,7 +10,7 @@
 #include <string>
 
 #include "node/alarms.h"
-#include "node/identity/peer_histories.h"
+#include "node/identity/history_check.h"
 #include "node/links/links.h"
 #include "node/words.h"
 
@@ -19,7 +19,7 @@ namespace raft::node {
 class Bootstrapper {
  public:
   Bootstrapper(Host& host, const Settings& settings, Roster& roster, const Server& server,
-               const Links& links, const PeerHistories& histories, Alarms& alarms)
+               const Links& links, const HistoryCheck& histories, Alarms& alarms)
       : host_(host),
         settings_(settings),
         roster_(roster),
@@ -34,8 +34,6 @@ class Bootstrapper {
   bool mayStand() const { return mayStand_ && mayVoteIn(server_.currentTerm + 1); }
   // Whether it may answer a request for a vote or a pre-vote in that term.
   bool mayVoteIn(Term term) const;
-  // Whether it neither asks that peer for a vote, nor answers such a request.
-  bool leavesOut(ServerId peer) const;
   // The reason has no text while this member may serve clients.
   const Reason& whyNotServing() const { return whyNotServing_; }
   // Whether the host must create the cluster now, by ServiceSettings::bootstrapsFromBackup.
@@ -46,7 +44,6 @@ class Bootstrapper {
  private:
   void watchContacts();
   bool needsFirstLeader() const;
-  bool comparesPeers() const;
   std::string watchOtherQuorum();
   void watchOwnAddress();
   std::string tryToCreate();
@@ -56,7 +53,7 @@ class Bootstrapper {
   Roster& roster_;
   const Server& server_;
   const Links& links_;
-  const PeerHistories& histories_;
+  const HistoryCheck& histories_;
   Alarms& alarms_;
   std::int64_t ticksWithoutCluster_ = 0;  // in ticks, so that a pause of this member does not count
   std::string unlistedOwner_ = {};        // see Links; it counts until the next time
@@ -64,7 +61,6 @@ class Bootstrapper {
   std::int64_t ticksOfObstacle_ = 0;
   std::int64_t ticksBesideQuorum_ = 0;
   std::int64_t ticksBesideOtherLog_ = 0;  // since its start
-  bool hasHadLeader_ = false;             // since its start
   Time standNotBefore_ = {};
   bool mayStand_ = false;
   bool isRestoreDue_ = false;

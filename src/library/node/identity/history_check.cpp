@@ -1,49 +1,63 @@
 #include "node/identity/history_check.h"
 
+#include "raft/drawn_term.h"
+
 namespace raft::node {
 
+// Each connection brings one, so a second connection must not end a finding.
 void HistoryCheck::receive(ServerId from, const FirstLogEnd& end) {
   Peer& peer = peers_[from];
-  peer.end = end;
-  if (server_.isLeader()) stopIfProved(from, peer);
+  if (peer.end != end) peer = {end};
+  links_.send(links_.to(from), HistoryReport{commits_.history().entries()});
 }
 
-bool HistoryCheck::hasUnsentEntry(const Peer& peer) const {
-  const Term term = server_.currentTerm;
-  if (peer.end.term != term) return peer.end.term > term;
-  return peer.sentInTerm != term || peer.end.index > peer.sentUpTo;
+// The leader of a later term had all commits of this member, and so has each log with its entries.
+void HistoryCheck::receive(ServerId from, const HistoryReport& report) {
+  Peer& peer = peers_[from];
+  const bool lacksCommit = peer.end.term > server_.currentTerm &&
+                           commits_.history().contradicts({peer.end.index, peer.end.term});
+  peer.hasOtherHistory |= lacksCommit || commits_.contradict(report.commits);
 }
 
-// An only voter from an earlier copy must not stop a member that has joined since.
-void HistoryCheck::stopIfProved(ServerId id, const Peer& peer) {
-  if (!server_.configuration.contains(id)) return;
-  if (hasUnsentEntry(peer) && peer.end.currentTerm == server_.currentTerm)
-    links_.send(links_.to(id), AheadNotice{});
+// For a leader. Within one history, a number has one leader (Elections::isSecondVote()).
+bool HistoryCheck::isAhead(ServerId id) const {
+  const auto peer = peers_.find(id);
+  if (peer == peers_.end()) return false;
+  const Term own = server_.currentTerm;
+  const Term last = peer->second.end.term;
+  const bool hasRivalsEntry =
+      server_.settings.beyond.drawsTerms && last != own && numberOf(last) == numberOf(own);
+  return peer->second.hasOtherHistory || last > own || hasRivalsEntry;
 }
 
 // The answer of a member with a later term would depose the leader.
-bool HistoryCheck::maySend(const Envelope& envelope) {
-  if (!server_.isLeader()) return true;
-  if (!links_.carriesRpcsTo(envelope.to)) return false;
-  Peer& peer = peers_[envelope.to];
-  stopIfProved(envelope.to, peer);
-  if (hasUnsentEntry(peer)) return false;
-  peer.sentInTerm = server_.currentTerm;
-  peer.sentUpTo = server_.log.lastIndex();
-  return true;
+bool HistoryCheck::maySend(const Envelope& envelope) const {
+  return !server_.isLeader() || (links_.carriesRpcsTo(envelope.to) && !isAhead(envelope.to));
 }
 
-// A leader that was merely deposed without its knowledge completes no read.
+// A leader that was merely deposed without its knowledge completes no read. An only voter from an
+// earlier copy does, and must not stop a member that has joined since.
 void HistoryCheck::tick() {
   if (!server_.isLeader()) return;
-  for (const auto& [id, peer] : peers_) {
-    const Term term = server_.currentTerm;
-    if (!hasUnsentEntry(peer) || !links_.carriesRpcsTo(id) || !server_.configuration.contains(id))
-      continue;
-    read_([this, term, link = links_.to(id)](const Result<>& read) {
+  for (const ServerId id : server_.configuration.members()) {
+    if (!isAhead(id) || !links_.carriesRpcsTo(id)) continue;
+    read_([this, term = server_.currentTerm, link = links_.to(id)](const Result<>& read) {
       if (read && server_.currentTerm == term) links_.send(link, AheadNotice{});
     });
   }
+}
+
+ServerSet HistoryCheck::withOtherHistory() const {
+  return those(links_.connected(), [this](ServerId id) {
+    return peers_.contains(id) && peers_.at(id).hasOtherHistory;
+  });
+}
+
+bool HistoryCheck::isAnyBeyond(Term number) const {
+  const auto isBeyond = [&](ServerId id) {
+    return peers_.contains(id) && numberOf(peers_.at(id).end.term) > number;
+  };
+  return !those(links_.connected() - withOtherHistory(), isBeyond).empty();
 }
 
 Index HistoryCheck::lowestReadIndex() const {

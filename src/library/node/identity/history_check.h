@@ -1,15 +1,15 @@
-// Finds a member that is ahead of its cluster, because the others run from earlier copies.
+// Finds a peer of another history, which only voters that run from earlier copies can cause.
 //
-// The core refuses a leader that contradicts its commits. But a restored cluster uses terms again,
-// and terms alone then hide the difference. So each member tells its peers the last entry that it
-// had at its start, and the leader has two more proofs that this entry is of another history:
-// - It is of the leader's own term, the leader has not sent it to that member, and the member has
-//   met no later leader that could have.
-// - Only a later leader could have sent it, and yet a majority still confirms this one.
+// Each leadership draws its term (raft/drawn_term.h), so the terms of a member's commits name its
+// history. Peers tell each other those terms, and their last entry at their start. Then:
+// - No vote passes between two members whose commits contradict each other.
+// - A leader sends such a peer no Raft message, nor one whose last entry comes from a leader that
+//   it cannot know. Once a majority has confirmed the leader, it tells that peer to stop.
 #pragma once
 #include <functional>
 #include <map>
 
+#include "node/identity/known_commits.h"
 #include "node/links/links.h"
 #include "node/node.h"
 
@@ -19,17 +19,25 @@ class HistoryCheck {
  public:
   using Read = std::function<void(Callback<>)>;
 
-  HistoryCheck(const Server& server, Links& links, const Persistent& atStart, Read read)
+  HistoryCheck(const Server& server, Links& links, const KnownCommits& commits,
+               const Persistent& atStart, Read read)
       : server_(server),
         links_(links),
+        commits_(commits),
         firstLogEnd_{atStart.log.lastIndex(), atStart.log.lastTerm(), atStart.currentTerm},
         read_(std::move(read)) {}
 
   const FirstLogEnd& firstLogEnd() const { return firstLogEnd_; }
   void receive(ServerId from, const FirstLogEnd& end);
-  // Call it for each message of the server. A member that is ahead gets none from the leader.
-  bool maySend(const Envelope& envelope);
+  void receive(ServerId from, const HistoryReport& report);
+  // Call it for each message of the server.
+  bool maySend(const Envelope& envelope) const;
   void tick();
+
+  // The connected peers whose commits contradict this member's.
+  ServerSet withOtherHistory() const;
+  // Whether one of the rest has started with an entry of a term with a higher number.
+  bool isAnyBeyond(Term number) const;
   // A leader's read index is an entry of its own term. One that is not above the commits of earlier
   // terms comes from another history, so no read may be served by it.
   Index lowestReadIndex() const;
@@ -37,15 +45,14 @@ class HistoryCheck {
  private:
   struct Peer {
     FirstLogEnd end = {};
-    Term sentInTerm = 0;  // when this member last sent to it as a leader
-    Index sentUpTo = 0;   // the end of this member's log then
+    bool hasOtherHistory = false;
   };
 
-  bool hasUnsentEntry(const Peer& peer) const;
-  void stopIfProved(ServerId id, const Peer& peer);
+  bool isAhead(ServerId id) const;
 
   const Server& server_;
   Links& links_;
+  const KnownCommits& commits_;
   FirstLogEnd firstLogEnd_;
   Read read_;
   std::map<ServerId, Peer> peers_ = {};

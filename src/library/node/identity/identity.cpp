@@ -8,6 +8,7 @@
 #include "machine/replicated.h"
 #include "node/limits.h"
 #include "raft/assert.h"
+#include "raft/drawn_term.h"
 #include "raft/quorum.h"
 
 namespace raft::node {
@@ -101,7 +102,7 @@ void Identity::tick(const std::vector<MemberRecord>& table) {
 
 // A Hello from before a restore has brought those changes, and the roster cannot forget them. A
 // deposed leader sees the same, but only until it steps down.
-void Identity::compareWith(const std::vector<MemberRecord>* table) {
+void Identity::compareWith(const std::vector<MemberRecord>* table, const ServerSet& otherHistory) {
   const auto isUndone = [&](const MemberRecord& member) {
     const MemberRecord* listed = machine::find(*table, member.id);
     return listed == nullptr || listed->state < member.state || hasOtherIdentity(*listed, member);
@@ -109,7 +110,7 @@ void Identity::compareWith(const std::vector<MemberRecord>* table) {
   if (server_.leader()) peersBehind_ = {};  // they may catch up, and vanish before they report it
   const bool hasUndone =
       table != nullptr && !table->empty() && std::ranges::any_of(roster_.members, isUndone);
-  if (!hasUndone && !hasMajorityLostCommits()) {
+  if (!hasUndone && !hasMajorityLostCommits(otherHistory)) {
     ticksOfMixedHistories_ = 0;
     return alarms_.set(Error::Code::MixedHistories, {});
   }
@@ -120,9 +121,13 @@ void Identity::compareWith(const std::vector<MemberRecord>* table) {
 
 // Every majority holds each commit, unless it was restored. It may then be unable to elect anybody:
 // its old configuration needs the vote of a member that has a later log, and has left the voters.
-bool Identity::hasMajorityLostCommits() const {
-  return !server_.leader() && server_.configurationIndex <= server_.commitIndex &&
-         isMajority(peersBehind_ & links_.answering(), server_.configuration);
+bool Identity::hasMajorityLostCommits(const ServerSet& otherHistory) const {
+  if (server_.leader()) return false;
+  const Configuration& voters = server_.configuration;
+  const ServerSet answering = links_.answering() | ServerSet{server_.id};
+  if (isMajority(answering, voters) && !isMajority(answering - otherHistory, voters)) return true;
+  return server_.configurationIndex <= server_.commitIndex &&
+         isMajority(peersBehind_ & answering, voters);
 }
 
 // If the removal fails, the member tries again after its next start.
@@ -189,8 +194,9 @@ std::optional<Reason> Identity::receive(ServerId from, const Watermarks& waterma
         std::format(
             "Its data directory is a stale copy, or its disk has lost writes: it ends at entry {} "
             "in term {}, but member {} knows that it had stored entry {} in term {}. {}",
-            server_.log.lastIndex(), server_.currentTerm, from,
-            std::max(mark.matchIndex, mark.commitIndex), mark.term, howToUseCopy(settings_.names)));
+            server_.log.lastIndex(), numberOf(server_.currentTerm), from,
+            std::max(mark.matchIndex, mark.commitIndex), numberOf(mark.term),
+            howToUseCopy(settings_.names)));
   }
   return std::nullopt;
 }
@@ -207,9 +213,10 @@ std::optional<Reason> Identity::receive(ServerId, const RetireNotice& notice) {
   return markAsStale(
       Error::Code::Stale,
       std::format("A recovery or restore has retired its cluster, and the successor runs at {}. To "
-                  "join that, start with an empty data directory. Keep this one: it may have "
-                  "writes that the successor lacks. To read them, run {} on a copy.",
-                  notice.successor, settings_.names.recover));
+                  "join that, start with an empty data directory, and with that address in {}. "
+                  "Keep this directory: it may have writes that the successor lacks. To read "
+                  "them, run {} on a copy.",
+                  notice.successor, settings_.names.bootstrap, settings_.names.recover));
 }
 
 std::optional<Reason> Identity::receive(ServerId from, const StaleNotice&) {

@@ -34,8 +34,8 @@ class Identity {
 
   // Raises an alarm if the roster is beyond the replicated table, although that is a leader's and
   // has all commits. Call it with null at any other member. Without a leader, the alarm is raised
-  // if a majority lacks this member's commits.
-  void compareWith(const std::vector<MemberRecord>* table);
+  // if a majority lacks this member's commits, or needs a peer of `otherHistory`.
+  void compareWith(const std::vector<MemberRecord>* table, const ServerSet& otherHistory);
 
   // The number of replaced members that this process has reported.
   std::uint32_t replacements() const { return replacements_; }
@@ -71,7 +71,7 @@ class Identity {
   bool isPresent(std::uint64_t identity) const;
   Reason markAsStale(Error::Code code, std::string text);
   void reportStalePeer();
-  bool hasMajorityLostCommits() const;
+  bool hasMajorityLostCommits(const ServerSet& otherHistory) const;
 
   Host& host_;
   const Settings& settings_;

@@ -1,5 +1,5 @@
-// Decides whether this member may go on: it must not be removed, replaced, a stale or second copy,
-// or ahead of its cluster.
+// Finds whether this member runs from a stale or second copy, is ahead of its cluster, or is
+// retired.
 #pragma once
 #include <functional>
 #include <vector>
@@ -8,19 +8,23 @@
 #include "node/identity/history_check.h"
 #include "node/identity/identity.h"
 #include "node/identity/known_commits.h"
-#include "node/identity/peer_histories.h"
 #include "node/storage/parts.h"
 
 namespace raft::node {
 
 class IdentityGuard {
  public:
-  // `table` is the replicated one. `read` confirms the leader without a lease.
+  // `table` is the replicated one. `read` confirms the leader without a lease. `onStale` runs as
+  // soon as whyStale() has a reason.
   IdentityGuard(const NodeParts& parts, const Persistent& atStart,
-                const std::vector<MemberRecord>& table, HistoryCheck::Read read);
+                const std::vector<MemberRecord>& table, HistoryCheck::Read read,
+                std::function<void()> onStale);
+
+  const std::optional<Reason>& whyStale() const { return whyStale_; }
+  // Call it before the member stops as Replaced.
+  void yieldId();
 
   // Each of these may close the node.
-  void closeIfExcluded();
   void closeIfStale();
   // After a step with a message of a peer.
   void closeIfContradicted(const Effects& effects);
@@ -31,13 +35,8 @@ class IdentityGuard {
   void receive([[maybe_unused]] ServerId from, [[maybe_unused]] const Kind& it) {
     if constexpr (requires { identity.receive(from, it); }) {
       closeIf(identity.receive(from, it));
-    } else if constexpr (std::same_as<Kind, FirstLogEnd>) {
-      peers_.receive(from, it);
+    } else if constexpr (requires { history.receive(from, it); }) {
       history.receive(from, it);
-    } else if constexpr (std::same_as<Kind, HistoryReport>) {
-      peers_.receive(from, it);
-    } else if constexpr (std::same_as<Kind, EntryHash>) {
-      if (!peers_.receive(from, it)) closeAsAheadOf(from);
     } else if constexpr (std::same_as<Kind, CommitReport>) {
       if (!commits_.receive(it)) closeAsAheadOf(from);
     }
@@ -45,7 +44,7 @@ class IdentityGuard {
 
   void onStep(const Effects& effects) { commits_.onStep(effects); }
   // Sends what a peer must know before that message.
-  void beforeSend(const Envelope& envelope);
+  void beforeSend(const Envelope& envelope) { commits_.onSend(envelope); }
 
   // These also keep the member file, bound reads, and create the cluster.
   Identity identity;
@@ -53,14 +52,14 @@ class IdentityGuard {
   Bootstrapper bootstrapper;
 
  private:
-  void closeIf(const std::optional<Reason>& why) const;
+  void closeIf(const std::optional<Reason>& why);
   void closeAsAheadOf(ServerId leader) { closeIf(identity.receive(leader, AheadNotice{})); }
-  void yieldId();
 
   const NodeParts& node_;
   const std::vector<MemberRecord>& table_;
   KnownCommits commits_{node_.server, node_.links, node_.log};
-  PeerHistories peers_;
+  std::function<void()> onStale_;
+  std::optional<Reason> whyStale_ = {};
 };
 
 }  // namespace raft::node

@@ -48,9 +48,10 @@ Handshake::Next Handshake::receive(const Hello& hello) {
     return Next::Close;
   }
   if (isFirst && role_ == Role::Dialler) report();
-  const bool asksForProof = isFirst && role_ == Role::Acceptor && context_.host.hasPassword() &&
-                            hasCommonProtocol(hello) && !isBare(hello) &&
-                            !isOfOtherCluster(context_.roster, hello);
+  const bool asksForProof =
+      isFirst && role_ == Role::Acceptor && context_.host.hasPassword() &&
+      hasCommonProtocol(hello) && !isBare(hello) &&
+      (!isOfOtherCluster(context_.roster, hello) || mayHaveReplaced(context_.roster, hello));
   if (!asksForProof) return awaitProcess();
   state_ = State::Challenging;
   nonce_ = context_.host.nonce();

@@ -100,7 +100,10 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
       const bool isOpening = handshake.state() == Handshake::State::Opening;
       const Handshake::Next next = handshake.receive(it);
       if constexpr (std::same_as<Kind, Hello>) {
-        if (isOpening && !link.dialledAddress.empty()) noteQuorum(link);
+        if (isOpening && !link.dialledAddress.empty()) {
+          noteQuorum(link);
+          noteRival(link);
+        }
       } else if constexpr (std::same_as<Kind, PasswordChallenge>) {
         contacts_.onNoAnswer(link.dialledAddress);  // only a Hello tells the cluster
       } else if constexpr (std::same_as<Kind, PasswordResult>) {
@@ -116,8 +119,11 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
     } else if constexpr (std::same_as<Kind, RetireNotice>) {
       return !mustObey(it, link) || deliver(id, link.peer().id, *packet);
     } else if constexpr (std::same_as<Kind, QuorumNotice>) {
-      link.hasQuorum = !link.dialledAddress.empty();
-      if (link.hasQuorum) succession_.onAnswer(link.dialledAddress, it);
+      link.answer.claim = Rivals::Claim::Quorum;
+      if (!link.dialledAddress.empty()) succession_.onAnswer(link.dialledAddress, it);
+      return true;
+    } else if constexpr (std::same_as<Kind, RivalNotice>) {
+      handshake.isPeer() ? rivals_.learn(it) : void(link.answer.claim = Rivals::Claim::Succession);
       return true;
     } else {
       link.note(it);
@@ -194,6 +200,7 @@ void Links::onRefused(LinkId id) {
   const auto found = links_.find(id);
   if (found == links_.end()) return;
   contacts_.onRefused(found->second.dialledAddress);
+  rivals_.onRefused(found->second.dialledAddress);
   otherQuorums_.erase(found->second.dialledAddress);
 }
 
@@ -258,7 +265,7 @@ ServerSet Links::answering() const {
 
 std::vector<MemberRecord> Links::newcomers() const {
   std::vector<MemberRecord> all;
-  if (!contacts_.mayAdmit()) return all;
+  if (!contacts_.mayAdmit() || rivals_.yields()) return all;
   for (const auto& [id, link] : links_) {
     const bool isAble = link.versions && link.versions->known >= roster_.version;
     if (link.isNewcomer() && isAble) all.push_back(link.peer());
@@ -353,7 +360,7 @@ void Links::tick(const std::vector<std::string>& joiningAddresses) {
   std::erase_if(named, [&](const auto& each) { return !missing.insert(each.first).second; });
   std::erase_if(backoffs_, [&](const auto& each) { return !missing.contains(each.first); });
   continueLook();
-  probe(missing);
+  probeIfDue(missing);
   if (now >= disputedUntil_) contacts_.endDispute();
   std::erase_if(otherQuorums_, [now](const auto& each) { return now >= each.second.until; });
   // A founder must have heard of all empty members lately, by its own timeout, which may be

@@ -17,6 +17,7 @@
 #include "node/links/last_addresses.h"
 #include "node/links/sent_entries.h"
 #include "node/members/contacts.h"
+#include "node/members/rivals.h"
 #include "node/members/roster.h"
 #include "node/members/succession.h"
 #include "node/wire/protocol.h"
@@ -72,6 +73,8 @@ class Links {
   VersionReport ownVersions() const;
   // A connected member whose protocol is older than that, if any.
   std::optional<ServerId> peerBefore(std::uint32_t protocol) const;
+  // The members that were last seen with a protocol before firstProtocolWithDraws.
+  const ServerSet& olderMembers() const { return olderMembers_; }
   // The version of the cluster that this member asks to join, as far as it has heard.
   MachineVersion versionToJoin() const;
   // The connected peers that ask to be admitted, and know the version in force. None while another
@@ -88,6 +91,9 @@ class Links {
   // For such a member: a peer of a cluster that it has not found through its list, but which has a
   // member at each listed address. Empty if none has dialled it.
   std::string unlistedOwner() const;
+  // For such a member: where a cluster runs that has lately tried to retire a member at this
+  // address. Empty if none has.
+  std::string successorOfAddress() const;
   // Why a peer has rejected this member's data folder. Empty if none has.
   const std::string& rejectionReason() const { return rejectionReason_; }
   // Whether a peer has done so recently.
@@ -100,6 +106,8 @@ class Links {
   // four election timeouts after this member's start, or after the other's last packet as a peer.
   bool awaitsDeferredMember() const;
   const Contacts& contacts() const { return contacts_; }
+  const Rivals& rivals() const { return rivals_; }
+  void onLeader() { rivals_.onLeader(); }
   // For a member that is not admitted: the present member that has its address, or 0. Nothing while
   // it is in touch with no cluster that it asks.
   std::optional<ServerId> holderOfOwnAddress() const;
@@ -137,7 +145,7 @@ class Links {
     Time lastSentAt = {};
     std::optional<VersionReport> versions = {};
     bool hasFirstLogEnd = false;
-    bool hasQuorum = false;  // it has answered a dial with a QuorumNotice
+    Rivals::Answer answer = {};  // to a dial
     bool asksAsStandby = false;
     std::string in = {};  // an incomplete frame
     std::string out = {};
@@ -152,7 +160,7 @@ class Links {
     bool isWaiting() const { return handshake.state() == Handshake::State::Waiting; }
     bool isNewcomer() const { return handshake.state() == Handshake::State::Newcomer; }
   };
-  struct OtherQuorum {
+  struct Sighting {
     std::string address = {};  // as that process names it
     Time until = {};
   };
@@ -178,7 +186,8 @@ class Links {
   // `named` is the member's own address, if `address` is only where it was last seen.
   void open(const std::string& address, Handshake::Role role, const std::string& named = {});
   void dial(const std::string& address, const std::string& named = {});
-  void probe(const std::set<std::string>& dialled);
+  void probe(std::set<std::string> addresses, const std::set<std::string>& dialled);
+  void probeIfDue(const std::set<std::string>& dialled);
 
   // links_admission.cpp
   void noteHello(Link& link, const Hello& hello);
@@ -197,6 +206,9 @@ class Links {
 
   // links_succession.cpp
   void onOtherCluster(const Hello& hello, Link& link);
+  void sendRetireNotices(const Hello& hello, Link& link);
+  bool hasSamePassword(const Link& link) const;
+  void noteRival(const Link& link);
   Link& openCourier(const std::string& address);
   void continueLook();
   bool mustObey(const RetireNotice& notice, Link& link);
@@ -219,16 +231,20 @@ class Links {
   std::vector<Event> reported_ = {};  // since the last successful handshake
   ServerSet lostPeers_ = {};          // the members whose loss was reported
   ServerSet deferredMembers_ = {};    // since this member's start
+  ServerSet olderMembers_ = {};
   std::string rejectionReason_ = {};
   Time rejectedUntil_ = {};
   Time disputedUntil_ = {};
   std::string ownCopyAddress_ = {};
   Time ownCopyRunsUntil_ = {};
-  std::map<std::string, OtherQuorum> otherQuorums_ = {};  // by the dialled address
+  std::map<std::string, Sighting> otherQuorums_ = {};  // by the dialled address
   LastAddresses lastAddresses_;
   Succession succession_;
   Contacts contacts_{settings_, roster_, succession_};
+  Rivals rivals_{settings_, roster_, succession_, contacts_};
   Time probeAt_ = {};
+  Time probeRetiredAt_ = {};
+  Sighting successorOfAddress_ = {};
 };
 
 }  // namespace raft::node

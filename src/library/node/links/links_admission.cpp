@@ -32,6 +32,7 @@ bool areRivals(const Handshake& accepted, const Handshake& claimant) {
 
 void Links::noteHello(Link& link, const Hello& hello) {
   if (isOfOtherCluster(roster_, hello)) onOtherCluster(hello, link);
+  if (hello.cluster == 0 && link.isProbe()) sendRetireNotices(hello, link);
   const bool isCall =
       link.dialledAddress.empty() && link.handshake.state() == Handshake::State::Opening;
   if (isCall && hello.cluster == roster_.cluster && hasCommonProtocol(hello) &&
@@ -88,6 +89,8 @@ void Links::decide(LinkId id, Link& link) {
   const Hello& hello = link.handshake.hello();
   const bool wasPeer = link.handshake.isPeer();
   noteOwnCopy(link.handshake);
+  if (link.dialledAddress.empty() && hasSamePassword(link) && rivals_.onCall(hello))
+    probe({hello.from.address}, {});
   Admission admission = judge(link);
   const bool isAccepted = admission.kind == Kind::Peer || admission.kind == Kind::Waiting;
   if (isAccepted && !mergeHello(roster_, hello))
@@ -119,6 +122,9 @@ void Links::onNewPeer(LinkId id, Link& link) {
     if (isEmpty || areRivals(other.handshake, link.handshake)) other.handshake.refuse();
   }
   if (to(peer.id) == 0) reported_.clear();
+  olderMembers_.erase(peer.id);
+  if (link.handshake.hello().version < firstProtocolWithDraws) olderMembers_.insert(peer.id);
+  rivals_.onAnswer(peer.address, link.handshake.hello(), {});
   if (lostPeers_.contains(peer.id)) {
     lostPeers_.erase(peer.id);
     host_.report(event::ConnectionRestored{peer.id});
@@ -238,7 +244,8 @@ void Links::noteOwnCopy(const Handshake& handshake) {
 void Links::noteQuorum(const Link& link) {
   const std::string& address = link.peer().address;
   const bool wasNoted = otherQuorums_.erase(link.dialledAddress) != 0;
-  if (!link.hasQuorum || link.handshake.hello().cluster != roster_.cluster) return;
+  if (link.answer.claim == Rivals::Claim::None || link.handshake.hello().cluster != roster_.cluster)
+    return;
   const bool isProved = !host_.hasPassword() || link.handshake.proof() == Proof::Given ||
                         (wasNoted && link.isProbe());
   const auto isPeer = [&](const auto& it) {

@@ -82,12 +82,7 @@ bool Links::hasDialled(LinkId id, const std::string& address) const {
 }
 
 // A probe is anonymous, so it neither admits nor attracts a new member that waits at that address.
-void Links::probe(const std::set<std::string>& dialled) {
-  const Time now = host_.now();
-  if (now < probeAt_) return;
-  probeAt_ = now + timeoutsBetweenProbes * settings_.electionTimeout;
-  std::set<std::string> addresses = contacts_.addresses();
-  addresses.merge(succession_.addressesToProbe());
+void Links::probe(std::set<std::string> addresses, const std::set<std::string>& dialled) {
   for (const auto& [id, link] : links_) {
     if (link.isProbe()) addresses.erase(link.dialledAddress);
     if (link.handshake.isPeer()) addresses.erase(link.peer().address);
@@ -95,6 +90,20 @@ void Links::probe(const std::set<std::string>& dialled) {
   for (const std::string& address : addresses) {
     if (!dialled.contains(address)) open(address, Handshake::Role::Prober);
   }
+}
+
+// The hosts of a retired cluster may restart empty, and must hear of it before they create another.
+void Links::probeIfDue(const std::set<std::string>& dialled) {
+  const Time now = host_.now();
+  const bool isRoundDue = now >= probeAt_;
+  if (isRoundDue) {
+    probeAt_ = now + timeoutsBetweenProbes * settings_.electionTimeout;
+    probe(contacts_.addresses(), dialled);
+    probe(rivals_.addressesToProbe(), dialled);
+  }
+  if (succession_.isLooking() ? !isRoundDue : now < probeRetiredAt_) return;
+  probeRetiredAt_ = now + timeoutsBetweenRetirements * settings_.electionTimeout;
+  probe(succession_.addressesToProbe(), dialled);
 }
 
 std::optional<Links::Answer> Links::answerAt(const std::string& address) const {

@@ -1,4 +1,4 @@
-// Carries the packets by which a recovered cluster retires the old one (members/succession.h).
+// Carries the packets between a recovered cluster and the old one (members/succession.h, rivals.h).
 #include <algorithm>
 #include <format>
 
@@ -7,19 +7,48 @@
 
 namespace raft::node {
 
-// A member reads nothing after the Hello of another cluster. So a notice precedes the answer to a
-// dialler, and takes a connection of its own to a member that was dialled.
+// A member reads nothing after the Hello of another cluster, so all of this precedes the answer.
 void Links::onOtherCluster(const Hello& hello, Link& link) {
-  if (!hasCommonProtocol(hello)) return;
-  const std::string& dialled = link.dialledAddress;
-  if (dialled.empty()) {
+  if (link.dialledAddress.empty() && hasCommonProtocol(hello)) {
     for (const std::string& address : succession_.onCall(hello))
       open(address, Handshake::Role::Prober);
-    if (isRecoveredCluster(hello.cluster) && callbacks_.hasQuorum())
-      append(link, QuorumNotice{roster_.cluster});
+    using enum Rivals::Claim;
+    const Rivals::Claim claim = callbacks_.hasQuorum() ? rivals_.claimTo(hello) : None;
+    if (claim != None) append(link, QuorumNotice{roster_.cluster});
+    if (claim == Succession && hello.version >= firstProtocolWithRivals)
+      append(link, RivalNotice{roster_.self.address, true});
   }
-  for (const RetireNotice& notice : succession_.noticesFor(hello, dialled))
+  sendRetireNotices(hello, link);
+}
+
+// A member that was dialled has had the Hello, so its notices take connections of their own.
+void Links::sendRetireNotices(const Hello& hello, Link& link) {
+  if (!hasCommonProtocol(hello)) return;
+  const std::string& dialled = link.dialledAddress;
+  for (const RetireNotice& notice : succession_.noticesFor(hello, dialled)) {
     append(dialled.empty() ? link : openCourier(dialled), notice);
+    link.answer.getsRetireNotice = true;
+  }
+}
+
+// A member without a password gets a challenge from one that has any.
+bool Links::hasSamePassword(const Link& link) const {
+  return link.handshake.proof() == (host_.hasPassword() ? Proof::Given : Proof::None);
+}
+
+// Takes the first Hello at an address that this member has dialled.
+void Links::noteRival(const Link& link) {
+  Rivals::Answer answer = link.answer;
+  answer.isProved = hasSamePassword(link);
+  const auto notice = rivals_.onAnswer(link.dialledAddress, link.handshake.hello(), answer);
+  if (!notice) return;
+  for (const auto& [peer, id] : sendLinks_) {
+    if (links_.at(id).handshake.hello().version >= firstProtocolWithRivals) send(id, *notice);
+  }
+}
+
+std::string Links::successorOfAddress() const {
+  return host_.now() < successorOfAddress_.until ? successorOfAddress_.address : "";
 }
 
 Links::Link& Links::openCourier(const std::string& address) {
@@ -57,6 +86,10 @@ bool Links::mustObey(const RetireNotice& notice, Link& link) {
   };
   if (!link.handshake.isPeer()) {
     if (link.dialledAddress.empty()) link.handshake.refuse();  // a stranger gets one guess
+    if (roster_.self.id == ServerId{0} && succession_.provesPassword(notice)) {
+      successorOfAddress_ = {notice.successor,
+                             host_.now() + timeoutsUntilRejectionEnds * settings_.electionTimeout};
+    }
     if (!succession_.namesOwnCluster(notice)) return false;
     if (!succession_.provesPassword(notice)) return refuse("has another password");
   }

@@ -172,6 +172,12 @@ bool isOfOtherCluster(const Roster& roster, const Hello& hello) {
   return hello.cluster != 0 && roster.cluster != 0 && hello.cluster != roster.cluster;
 }
 
+bool mayHaveReplaced(const Roster& roster, const Hello& hello) {
+  return isRecoveredCluster(roster.cluster) && isOfOtherCluster(roster, hello) &&
+         !isRecoveredFrom(hello.cluster, roster.cluster) &&
+         memberAt(hello.members, roster.self.address) != nullptr;
+}
+
 bool isOfSecondCluster(const Roster& roster, const Hello& hello) {
   if (hello.from.id == ServerId{0}) return false;
   if (isOfOtherCluster(roster, hello)) return true;

@@ -74,6 +74,9 @@ Hello probeOf(const Roster& roster);
 // Whether it names neither its sender nor any member, as the probe of a member without peers.
 inline bool isBare(const Hello& hello) { return hello.from.identity == 0 && hello.members.empty(); }
 bool isOfOtherCluster(const Roster& roster, const Hello& hello);
+// Whether this member's cluster may be the successor of the sender's: it comes from a recovery or
+// restore, and the sender has a member at this address.
+bool mayHaveReplaced(const Roster& roster, const Hello& hello);
 // Whether the sender is a member of a second cluster. Machines that were started alone with the
 // same address, such as a default, have founded clusters of the same id.
 bool isOfSecondCluster(const Roster& roster, const Hello& hello);

@@ -160,6 +160,7 @@ std::vector<RetireNotice> Succession::noticesFor(const Hello& hello,
                                                  const std::string& dialled) const {
   if (isLooking() || spares(hello.cluster)) return {};
   const auto old = std::ranges::find_if(predecessors_.members, [&](const Predecessor& each) {
+    if (hello.cluster == 0) return each.address == dialled && !isOfBackup(each) && !isSpared(each);
     if (each.cluster != hello.cluster) return false;
     if (!isOfBackup(each))
       return each.address == dialled || hasSecretIdentity(hello.members, each.identity);

@@ -58,6 +58,7 @@ class Succession {
   void tick();
   void saveAgain() { needsSave_ = !predecessors_.members.empty(); }
   // The notices for the sender of that Hello, one for each password, if its cluster is to retire.
+  // An empty member at an old member's address gets them, too, and then creates no cluster.
   // An identity goes only to its own address, or to a sender that has named it.
   std::vector<RetireNotice> noticesFor(const Hello& hello, const std::string& dialled) const;
 

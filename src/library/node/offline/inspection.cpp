@@ -6,6 +6,7 @@
 #include "machine/replicated.h"
 #include "node/directory/read_only_folder.h"
 #include "node/state/snapshot_stream.h"
+#include "raft/drawn_term.h"
 
 namespace raft::node {
 
@@ -39,7 +40,8 @@ wal::Result<> dryRunStart(wal::Folder& folder, machine::Machine& machine, Inspec
 }  // namespace
 
 LogSummary LogSummary::of(const Persistent& state) {
-  return {state.currentTerm, state.log.baseIndex(), state.log.lastIndex(), state.log.lastTerm()};
+  return {numberOf(state.currentTerm), state.log.baseIndex(), state.log.lastIndex(),
+          numberOf(state.log.lastTerm())};
 }
 
 Inspection::Verdict Inspection::verdict() const {

@@ -26,14 +26,6 @@ Callback<ServerId> withoutId(Callback<> done) {
 
 }  // namespace
 
-// Why this member takes no command or read of a client now.
-std::optional<Reason> RunningNode::whyNotServing() const {
-  if (phase_ != Phase::Running) return reporter_.whyStopped();
-  if (detector_.hasDiverged() || detector_.isSplit()) return reporter_.whyDiverged();
-  const Reason& why = guard_.bootstrapper.whyNotServing();
-  return why.text.empty() ? std::nullopt : std::optional(why);
-}
-
 void RunningNode::propose(std::string command, Time deadline, Callback<std::string> done) {
   addProposal({std::move(command), deadline, std::move(done)});
 }
@@ -152,6 +144,7 @@ void RunningNode::forwardCalls() {
   if (!forwarder_.route().exists() || !isActive()) return;
   if (resend) retryMembershipAt_ = retryRaiseAt_ = {};
   proposeRaise();
+  if (server_.isLeader() && clock_.mustSetBack()) inbox_.setTime(0);
   calls_.times.send(host_.now(), forwarder_);
   if (const std::optional<ServerId> older = links_.peerBefore(firstProtocolWithClients)) {
     calls_.proposals.refuseWithId(

@@ -29,7 +29,8 @@ raft::Settings serverSettings(const Settings& settings, const Budgets& budgets) 
                      .maxBytesPerMessage = budgets.appendBytes,
                      .conflictHints = true,
                      .maxUncommittedBytes = budgets.waitingBytes,
-                     .catchUpPatience = timeoutsToCatchUp * timeout}};
+                     .catchUpPatience = timeoutsToCatchUp * timeout,
+                     .drawsTerms = true}};
 }
 
 // Also during an election.
@@ -79,11 +80,13 @@ RunningNode::RunningNode(Settings settings, std::uint64_t seed, Host& host, wal:
            [this](const Input& input) { step(input); }),
       detector_(host, settings_, roster_, server_, links_, applier_,
                 storage_.transfers.provenance()),
-      guard_(parts_, durable_, table_,
-             [this](Callback<> done) {
-               addRead(host_.now() + settings_.electionTimeout,
-                       elections_.lease.bypassUntil(std::move(done)));
-             }),
+      guard_(
+          parts_, durable_, table_,
+          [this](Callback<> done) {
+            addRead(host_.now() + settings_.electionTimeout,
+                    elections_.lease.bypassUntil(std::move(done)));
+          },
+          [this] { closeIfUnfit(); }),
       inbox_(
           settings_, host.budgets(), clock_, server_, links_, health_, elections_.handover, random_,
           {.step = std::bind_front(&RunningNode::step, this),
@@ -115,9 +118,7 @@ void RunningNode::startServer() {
                           std::exchange(durable_, {}));
   // With a persistent state machine, lastApplied is persistent, too (thesis §3.8).
   server_.commitIndex = server_.lastApplied = applier_.lastApplied();
-  const Log& log = server_.log;
-  for (Index index = log.baseIndex() + 1; index <= log.lastIndex(); ++index)
-    clock_.onEntry(index, log[index]);
+  clock_.onStart();
   effects_.listening = host_.wantsFacts();
   host_.report(event::Started{server_.id, settings_.address});
   host_.started(server_);
@@ -238,6 +239,10 @@ void RunningNode::advance() {
   elections_.liveness.update();
   const Time now = host_.now();
   if (server_.id != ServerId{0}) {
+    // An older release would show a drawn term as it is.
+    server_.settings.beyond.drawsTerms =
+        (links_.olderMembers() & server_.configuration.members()).empty();
+    if (server_.leader()) links_.onLeader();
     elections_.actOnCrashes(now);
     readQuorum_.turn(now);
     elections_.standIfDue(now);
@@ -261,7 +266,7 @@ void RunningNode::advance() {
   forwardCalls();
   if (now >= tickAt_) tick();
   inbox_.proposeQueued();
-  guard_.closeIfExcluded();
+  closeIfUnfit();
   if (phase_ == Phase::Stopping) continueShutdown();
 }
 
@@ -284,6 +289,7 @@ void RunningNode::tick() {
   announcer_.tick(calls_.hasClients());
   storage_.transfers.tick(storage_.lacksEntry() ? applier_.lastAdded() : server_.commitIndex);
   clock_.tick();
+  if (const auto time = clock_.takeDueAdvance()) inbox_.enqueueOwn(*time);
   storage_.watchDisk();
   if (!isActive()) return;
   watchHealth(now);
@@ -317,7 +323,8 @@ void RunningNode::reconcileMembers() {
   // A copy that was refused has left its address in the roster.
   if (isTableCurrent) mergeTable(roster_, table_, links_.connected());
   if (isTableCurrent || !server_.isLeader())
-    guard_.identity.compareWith(isTableCurrent ? &table_ : nullptr);
+    guard_.identity.compareWith(isTableCurrent ? &table_ : nullptr,
+                                guard_.history.withOtherHistory());
   abandonLostPromotion(server_, links_, host_.now());
   const ServerSet mayLeave = removals_.tick(view(), forwarder_);
   if (const auto change = nextConfigurationChange(view(), mayLeave)) step(*change);
@@ -345,7 +352,8 @@ void RunningNode::requestPromotion(ServerId learner) {
 Status RunningNode::status() const {
   Status status = reporter_.status();
   status.isStopped = isStopped();
-  health_.describe(status);
+  describeStanding(findings(), status);
+  health_.describe(status, age_.lagging());
   elections_.describe(status);
   for (MemberStatus& member : status.members) {
     member.isStandby = standbys_.contains(member.id) && !member.isVoter;

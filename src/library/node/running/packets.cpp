@@ -15,7 +15,8 @@ bool mayBeForwarded(std::string_view payload) {
   if (payload.size() > maxPayloadBytes) return false;
   const std::optional<machine::Payload> read = wire::valueOf<machine::Payload>(payload);
   return read && !std::holds_alternative<machine::RaiseVersion>(*read) &&
-         !std::holds_alternative<machine::SetTime>(*read);
+         !std::holds_alternative<machine::SetTime>(*read) &&
+         !std::holds_alternative<machine::AdvanceTime>(*read);
 }
 
 }  // namespace

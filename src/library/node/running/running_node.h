@@ -19,6 +19,7 @@
 #include "node/links/commit_announcer.h"
 #include "node/links/links.h"
 #include "node/node.h"
+#include "node/running/standing.h"
 #include "node/running/status_reporter.h"
 #include "node/state/applier.h"
 #include "node/state/divergence.h"
@@ -112,6 +113,9 @@ class RunningNode final : public Node {
             health_,
             settings_.names};
   }
+  Findings findings() const {
+    return {parts_, guard_, detector_, health_, age_, reporter_, phase_ != Phase::Running};
+  }
   Storage::Callbacks storageCallbacks();
   void startServer();
   const Effects& step(const Input& input);
@@ -147,10 +151,11 @@ class RunningNode final : public Node {
 
   // shutdown.cpp
   void continueShutdown();
+  void closeIfUnfit();
   void close(const Reason& why);
 
   // client_calls.cpp
-  std::optional<Reason> whyNotServing() const;
+  std::optional<Reason> whyNotServing() const { return reasonFor(Standing::Refuses, findings()); }
   void addProposal(PendingProposal call);
   void withdraw();
   void forwardCalls();
@@ -176,7 +181,7 @@ class RunningNode final : public Node {
   Alarms alarms_{host_};
   Links links_;
   Applier applier_;
-  ClusterClock clock_{host_, settings_, server_, links_, alarms_, applier_};
+  ClusterClock clock_{host_, settings_, roster_, server_, links_, alarms_, applier_};
   LogQueue log_;
   const NodeParts parts_{host_,
                          settings_,

@@ -29,6 +29,13 @@ void RunningNode::continueShutdown() {
   if (isDone || host_.now() >= stopAt_) close({Error::Code::Stopped});
 }
 
+void RunningNode::closeIfUnfit() {
+  const std::optional<Reason> why = reasonFor(Standing::Stops, findings());
+  if (!why) return;
+  if (why->code == Error::Code::Replaced) guard_.yieldId();
+  close(*why);
+}
+
 // `why` has no text after stop(). A diverged state is not saved: the right program may get the
 // right one from the log.
 void RunningNode::close(const Reason& why) {

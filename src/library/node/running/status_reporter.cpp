@@ -7,6 +7,7 @@
 #include "node/calls/forwarder.h"
 #include "node/limits.h"
 #include "node/words.h"
+#include "raft/drawn_term.h"
 #include "raft/quorum.h"
 
 namespace raft::node {
@@ -16,12 +17,18 @@ namespace {
 // Nothing need be wrong yet.
 bool isWarning(const Alarm& alarm) {
   return alarm.code == Error::Code::CertificateExpiring ||
-         alarm.code == Error::Code::DiskNearlyFull || alarm.code == Error::Code::DiskSlow;
+         alarm.code == Error::Code::DiskNearlyFull || alarm.code == Error::Code::DiskSlow ||
+         alarm.code == Error::Code::Busy;
 }
 
 bool keepsEmptyMemberOut(const Alarm& alarm) {
   using enum Error::Code;
   return alarm.code == AddressTaken || alarm.code == BootstrapWaits || alarm.code == OtherCluster;
+}
+
+std::shared_ptr<const MemberDetails> shown(MemberDetails details) {
+  for (Term& term : details.newestTerms) term = numberOf(term);
+  return std::make_shared<const MemberDetails>(std::move(details));
 }
 
 }  // namespace
@@ -36,7 +43,7 @@ Status StatusReporter::status() const {
   Reason why = problem();
   Status status{.id = server_.id,
                 .role = stopped_ ? RoleName::Follower : roleOf(server_),
-                .term = server_.currentTerm,
+                .term = numberOf(server_.currentTerm),
                 .leader = stopped_ ? std::nullopt : server_.leader(),
                 .commitIndex = server_.commitIndex,
                 .lastApplied = applier_.lastApplied(),
@@ -80,6 +87,7 @@ MemberStatus StatusReporter::statusOf(const MemberRecord& member,
     status.report = received->report.own;
     status.problemCode = received->problemCode;
   }
+  if (status.report) status.report->term = numberOf(status.report->term);
   if (const auto told = details_.find(member.id); told != details_.end()) {
     status.details = told->second;
   }
@@ -94,7 +102,7 @@ Reason StatusReporter::problem() const {
   if (stopped_) return *stopped_;
   if (!log_.problem().empty()) return whyNotWriting();
   if (detector_.hasDiverged()) return whyDiverged();
-  if (!routeToLeader(server_, links_).exists()) return whyNoLeader();
+  if (!routeToLeader(server_, links_).exists()) return whyNoLeader(Reader::Operator);
   if (detector_.alarm()) return whyDiverged();
   const auto oldest = std::ranges::find_if_not(alarms_.all(), isWarning);
   return oldest == alarms_.all().end() ? Reason() : Reason{oldest->code, oldest->message};
@@ -131,7 +139,7 @@ bool StatusReporter::onPeerDetails(ServerId from, const MemberDetails& details) 
       details.newestTerms.size() > std::min(maxReportedTerms, details.lastIndex.value)) {
     return false;
   }
-  details_[from] = std::make_shared<const MemberDetails>(details);
+  details_[from] = shown(details);
   return true;
 }
 
@@ -175,8 +183,9 @@ void StatusReporter::tick(Time now) {
   }
   links_.broadcast(ProblemReport{std::to_underlying(problem().code)});
   links_.broadcast(report);
-  details_[server_.id] = std::make_shared<const MemberDetails>(ownDetails());
-  links_.broadcast(*details_[server_.id]);
+  const MemberDetails details = ownDetails();
+  details_[server_.id] = shown(details);
+  links_.broadcast(details);
 }
 
 std::optional<NoQuorum> StatusReporter::noQuorum(const ServerSet& answering) const {
@@ -187,7 +196,7 @@ std::optional<NoQuorum> StatusReporter::noQuorum(const ServerSet& answering) con
   return NoQuorum{reached, voters.size(), !server_.configuration.learners.empty()};
 }
 
-Reason StatusReporter::whyNoLeader() const {
+Reason StatusReporter::whyNoLeader(Reader reader) const {
   const auto obstacle = std::ranges::find_if(alarms_.all(), keepsEmptyMemberOut);
   if (obstacle != alarms_.all().end() && server_.log.lastIndex() == Index{0})
     return {obstacle->code, obstacle->message};
@@ -210,10 +219,12 @@ Reason StatusReporter::whyNoLeader() const {
   }
   const std::optional<NoQuorum> count = noQuorum(links_.answering());
   if (!count) return {Error::Code::NoLeader, "No leader is known yet."};
-  return {
-      Error::Code::NoLeader,
-      std::format("There is no leader: {} Bring the others back, or run {} if their data is lost.",
-                  sentenceOf(*count), settings_.names.recover)};
+  std::string text = "There is no leader: " + sentenceOf(*count);
+  if (reader == Reader::Operator) {
+    text += std::format(" Bring the others back, or run {} if their data is lost.",
+                        settings_.names.recover);
+  }
+  return {Error::Code::NoLeader, std::move(text)};
 }
 
 Reason StatusReporter::whyStopped() const {
@@ -233,7 +244,7 @@ bool StatusReporter::awaitsSuccessor() const {
 
 Reason StatusReporter::whyLate() const {
   if (!log_.problem().empty()) return whyNotWriting();
-  if (!routeToLeader(server_, links_).exists()) return whyNoLeader();
+  if (!routeToLeader(server_, links_).exists()) return whyNoLeader(Reader::Caller);
   if (applier_.isMachineAvailable()) return {Error::Code::Timeout, "Its deadline has passed."};
   return {Error::Code::Timeout,
           "Its deadline passed while this member saved or loaded a snapshot."};
@@ -243,7 +254,8 @@ void StatusReporter::reportChanges() {
   const std::optional<ServerId> leader = server_.leader();
   if (leader && reportedLeader_ != std::pair(server_.currentTerm, *leader)) {
     reportedLeader_ = {server_.currentTerm, *leader};
-    if (!host_.wantsFacts()) host_.report(event::LeaderElected{*leader, server_.currentTerm});
+    if (!host_.wantsFacts())
+      host_.report(event::LeaderElected{*leader, numberOf(server_.currentTerm)});
   }
   const Configuration& now = server_.configuration;
   if (now == reportedConfiguration_ || server_.configurationIndex > server_.commitIndex) return;

@@ -56,8 +56,10 @@ class StatusReporter {
   bool onPeerDetails(ServerId from, const MemberDetails& details);
 
  private:
+  enum class Reader : std::uint8_t { Operator, Caller };  // an application cannot recover
+
   Reason problem() const;
-  Reason whyNoLeader() const;
+  Reason whyNoLeader(Reader reader) const;
   std::optional<NoQuorum> noQuorum(const ServerSet& answering) const;
   MemberReport ownReport() const;
   MemberDetails ownDetails() const;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/limits.h"
+#include "raft/drawn_term.h"
 #include "raft/evicted.h"
 
 namespace raft::node::simulator {
@@ -57,8 +58,8 @@ void CalmJudge::checkElection(const SimulatedMember& member, const Effects& effe
   if (server.isLeader() && member.isStopping() &&
       std::exchange(stoppedTerm_, server.currentTerm) != server.currentTerm)
     ++dueHandovers_;
-  if (server.currentTerm <= term_) return;
-  term_ = server.currentTerm;
+  if (numberOf(server.currentTerm) <= term_) return;
+  term_ = numberOf(server.currentTerm);
   const auto isByHandover = [](const Send& send) {
     const auto* request = std::get_if<RequestVote::Request>(&send.envelope.message);
     return request != nullptr && request->leadershipTransfer;
@@ -99,7 +100,7 @@ void CalmJudge::reported(const SimulatedMember& member, const Event& event) {
     voters_[&member].serves = false;
   const auto* alarm = std::get_if<event::AlarmRaised>(&event);
   if (alarm != nullptr && alarm->code != Error::Code::DiskSlow &&
-      alarm->code != Error::Code::DiskNearlyFull)
+      alarm->code != Error::Code::Busy && alarm->code != Error::Code::DiskNearlyFull)
     fail(member, "reports: " + sentenceOf(event));
 }
 

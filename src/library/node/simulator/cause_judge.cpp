@@ -62,6 +62,7 @@ bool CauseJudge::hasCause(const SimulatedMember& member, Error::Code code) {
     case DiskFull:
     case DiskNearlyFull: return isRecent(given.fullDisk);
     case NoRoom: return isRecent(latest(&Given::fullDisk));
+    case Busy:
     case DiskSlow: return member.longestJob() >= 100ms;
     case DiskStalled: return member.longestJob() >= 4s;
     case FilesLost: return hasBadFile;

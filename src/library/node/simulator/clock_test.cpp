@@ -205,5 +205,50 @@ TEST_F(Clocks, SetTimeWorksWhileAMemberPinsTheVersion) {
   EXPECT_TRUE(cluster.await(held.setTime(5s)));
 }
 
+class FollowedClocks : public Clocks {
+ protected:
+  void SetUp() override {
+    for (SimulatedMember& member : cluster.members) member.serviceSettings.followsClocksFrom = 1;
+    Clocks::SetUp();
+    timeline.run(1s);
+  }
+};
+
+TEST_F(FollowedClocks, TheMachineLearnsOfEachJumpOfTheMajorityAndOfNoOther) {
+  leader().wallOffset = -8h;
+  timeline.run(2s);
+  EXPECT_EQ(leader().contents.timeSets, 0U);
+  putTimeAhead();
+  EXPECT_TRUE(isNear(0s));
+  EXPECT_EQ(leader().contents.timeSets, 2U);
+  EXPECT_EQ(countOf(TimeAhead), 0);
+}
+
+TEST_F(FollowedClocks, AnOutagePassesButCatchingUpWithARightClockDoesNot) {
+  for (SimulatedMember& member : cluster.members) member.crash(Crash::Kill);
+  timeline.run(1h);
+  cluster.members[0].wallOffset = -30min;
+  ASSERT_TRUE(cluster.members[0].start() && cluster.members[1].start());
+  EXPECT_TRUE(isNear(-30min));
+  timeline.run(1s);
+  EXPECT_EQ(leader().contents.timeSets, 0U);
+  ASSERT_TRUE(cluster.members[2].start());
+  timeline.run(2s);
+  EXPECT_TRUE(isNear(0s));
+  EXPECT_EQ(leader().contents.timeSets, 1U);
+}
+
+TEST_F(FollowedClocks, ATimeThatIsAheadAtAStartIsSetBackBeforeTheFirstCommand) {
+  setAllClocks(24h);
+  ASSERT_TRUE(isNear(24h));
+  for (SimulatedMember& member : cluster.members) {
+    member.crash(Crash::Kill);
+    member.wallOffset = {};
+  }
+  for (SimulatedMember& member : cluster.members) ASSERT_TRUE(member.start());
+  ASSERT_TRUE(write(cluster.members[0]));
+  EXPECT_LT(abs(cluster.checks.time.lastTime() - cluster.checks.time.trueTime()), 50ms);
+}
+
 }  // namespace
 }  // namespace raft::node::simulator::clock_test

@@ -188,6 +188,7 @@ class SimulatedMember final : private Host, private Endpoint {
     bool isStopping = false;
     bool knowsItIsWrong = false;
     const Server* server = nullptr;
+    Time workEndedAt = {};   // of the log's job, while its `then` runs
     int clockPercent = 100;  // the rate of bootTime()
   };
   struct PlannedCrash {
@@ -197,6 +198,7 @@ class SimulatedMember final : private Host, private Endpoint {
 
   Time now() override;
   Time bootTime() override;
+  Time logWorkEndedAt() override { return process_->workEndedAt; }
   Duration wallTime() override;
   void dial(LinkId link, const std::string& address) override;
   std::vector<std::string> lastLookupOf(const std::string& address) override {

@@ -46,9 +46,13 @@ void SimulatedMember::work(Worker worker) {
   }
   jobs.done.push_back(std::move(jobs.waiting.front().then));
   jobs.waiting.pop_front();
+  // A real worker does not wait while the node is busy.
+  const Time endedAt =
+      ownTime(std::max(jobs.givenAt.back(), jobs.stalledUntil)) + (diskTime() - before);
   jobs.stalledUntil = timeline_.now() + (diskTime() - before);
   if (!jobs.waiting.empty()) postWork(worker);
-  post(jobs.stalledUntil + timeline_.upTo(jobTime), [this, &jobs] {
+  post(jobs.stalledUntil + timeline_.upTo(jobTime), [this, &jobs, endedAt] {
+    process_->workEndedAt = endedAt;
     process_->longestJob = longestJob();
     jobs.givenAt.pop_front();
     jobs.done.front()();

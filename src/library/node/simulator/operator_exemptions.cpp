@@ -3,6 +3,7 @@
 #include <format>
 
 #include "node/simulator/operator_judge.h"
+#include "raft/drawn_term.h"
 #include "raft/quorum.h"
 
 namespace raft::node::simulator {
@@ -11,7 +12,6 @@ namespace {
 
 constexpr std::string_view takenEntries = "exempt: the operator has taken promised entries";
 constexpr std::string_view secondCluster = "exempt: copies that reach no member form a cluster";
-constexpr std::string_view reusedTerm = "exempt: two histories have used one term";
 constexpr std::string_view wrongList = "exempt: an empty member's list leads to the other cluster";
 constexpr std::string_view aheadOfCopy = "exempt: a member is ahead of a leader from a copy";
 
@@ -93,40 +93,7 @@ void OperatorJudge::checkSecondCluster(const Process& leader, const History* fir
   exempt(secondCluster);
 }
 
-// A member acknowledges an entry that it does not store. Only the leader of a term knows what it
-// has sent, and to which member. So it must notice the first process that brings its own term.
-void OperatorJudge::checkReusedTerm(const Process& process, const Leadership& leadership,
-                                    Index matchIndex) {
-  const bool isHidden =
-      process.firstLastTerm == leadership.term
-          ? leadership.firstFollowers.at(process.id) != &process
-          : process.volume.lineage.entries.at(matchIndex.value).term == leadership.term;
-  isOver_ = isHidden && ledger_.isForked(process.key()) && hasRivalsEntry(process, leadership);
-  if (isOver_) return exempt(reusedTerm);
-  timeline_.fail(std::format("{} acknowledges entry {} to {}, but does not store it",
-                             process.volume.member.name(), matchIndex,
-                             leadership.leader->volume.member.name()));
-}
-
-// `sender` is the leader whose snapshot replaces the entries, or null. Members compare only terms.
-void OperatorJudge::checkLastCopy(const Process& process, std::size_t firstDeleted,
-                                  const Leadership* sender) {
-  const Lineage& lineage = process.volume.lineage;
-  const std::size_t commit = lineage.promises.commit.value;
-  if (isOver_ || firstDeleted > commit) return;
-  const auto termsOf = [&](const StoredLog& log) {
-    std::vector<Term> terms;
-    for (std::size_t i = 0; i <= commit && i < log.size(); ++i) terms.push_back(log[i].term);
-    return terms;
-  };
-  isOver_ = sender != nullptr && termsOf(sender->entries) == termsOf(lineage.entries) &&
-            ledger_.isForked(process.key()) && hasRivalsEntry(process, *sender);
-  if (isOver_) return exempt(reusedTerm);
-  timeline_.fail(std::format("{} deletes entry {}, which it has known as committed",
-                             process.volume.member.name(), firstDeleted));
-}
-
-// Whether some term has had two leaders: the member has an entry of one, which its present leader
+// Whether some number has had two leaders: the member has an entry of one, which its present leader
 // lacks, and that leader has an entry of the other.
 bool OperatorJudge::hasRivalsEntry(const Process& process, const Leadership& leadership) const {
   const StoredLog& stored = process.volume.lineage.entries;
@@ -137,33 +104,16 @@ bool OperatorJudge::hasRivalsEntry(const Process& process, const Leadership& lea
   };
   return std::ranges::any_of(leaderships_, [&](const Leadership& rival) {
     const auto isOther = [&](const Leadership& it) {
-      return &it != &rival && it.term == rival.term && hasWritten(it, leadership.entries, 0);
+      return &it != &rival && numberOf(it.term) == numberOf(rival.term) &&
+             hasWritten(it, leadership.entries, 0);
     };
     return hasWritten(rival, stored, shared) && std::ranges::any_of(leaderships_, isOther);
   });
 }
 
-// Two leaders of one term may begin it with equal entries. Members compare no contents, so an entry
-// that the first has written in this directory proves as much as a different one.
-bool OperatorJudge::hasBroughtRivalsTerm(const Process& process,
-                                         const Leadership& leadership) const {
-  const Term brought =
-      process.hasStepped ? process.firstLastTerm : process.volume.lineage.entries.back().term;
-  return brought == leadership.term && ledger_.isForked(process.key()) &&
-         std::ranges::any_of(leaderships_, [&](const Leadership& rival) {
-           const auto isOwn = [&](const Process* it) {
-             return it != &process && it->directory == process.directory;
-           };
-           const auto follower = rival.firstFollowers.find(process.id);
-           return &rival != &leadership && rival.term == leadership.term &&
-                  (isOwn(rival.leader) ||
-                   (follower != rival.firstFollowers.end() && isOwn(follower->second)));
-         });
-}
-
 // Whether it has an entry from outside the history of a leader of its time. Only the operator can
-// cause that: by taking an entry from a member where the logs part, or by having a term used twice.
-// Only another member can be its leader, and only one that counts it as a member.
+// cause that: by taking an entry from a member where the logs part, or by having a number used
+// twice. Only another member can be its leader, and only one that counts it as a member.
 bool OperatorJudge::isAhead(const Process& process) const {
   const StoredLog& own = process.volume.lineage.entries;
   return std::ranges::any_of(leaderships_, [&](const Leadership& it) {
@@ -171,7 +121,7 @@ bool OperatorJudge::isAhead(const Process& process) const {
         !it.members.contains(process.id) || it.leader->id == process.id)
       return false;
     const std::size_t parting = sharedLength(own, it.entries);
-    if (parting == own.size()) return hasBroughtRivalsTerm(process, it);
+    if (parting == own.size()) return false;
     return ledger_.wasTaken(process.key(), own, parting) ||
            ledger_.wasTaken(process.key(), it.entries, parting) || hasRivalsEntry(process, it);
   });

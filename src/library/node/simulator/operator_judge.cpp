@@ -127,6 +127,7 @@ const OperatorJudge::Process* OperatorJudge::listedBy(
 void OperatorJudge::stepped(Process& process, const Effects& effects, const Server& server) {
   if (process.cluster == 0) noteAdmissions();
   process.configuration = server.configuration;
+  process.term = server.currentTerm;
   noteEntries(process, effects, server);
   if (isOver_) return;
   if (!effects.apply.entries.empty())
@@ -146,17 +147,12 @@ void OperatorJudge::noteEntries(Process& process, const Effects& effects, const 
   StoredLog& entries = process.volume.lineage.entries;
   const Log& log = server.log;
   Index from = effects.write ? effects.write->from : Index{0};
-  if (!std::exchange(process.hasStepped, true)) {
-    // A crash may have dropped the last entries of the lineage.
-    const bool hasGrown =
-        effects.more->restore || (effects.write && !effects.write->entries.empty());
-    process.firstLastTerm = hasGrown ? entries.back().term : log.lastTerm();
-    from = log.baseIndex() + 1;
-  }
+  // A crash may have dropped the last entries of the lineage.
+  if (!std::exchange(process.hasStepped, true)) from = log.baseIndex() + 1;
   if (effects.more->restore) {
     const Leadership& sender =
         *leadershipOf(process, server.currentTerm, server.leader().value_or(0));
-    checkLastCopy(process, sharedLength(entries, sender.entries), &sender);
+    checkLastCopy(process, sharedLength(entries, sender.entries));
     entries = sender.entries;
     from = log.baseIndex() + 1;
   }
@@ -167,7 +163,13 @@ void OperatorJudge::noteEntries(Process& process, const Effects& effects, const 
     const std::uint64_t chain = hashWith(entries.back().hash, entry.term.value);
     entries.push_back({entry.term, hashWith(chain, hashOf(entry.command.bytes()))});
   }
-  if (!before.empty()) checkLastCopy(process, sharedLength(before, entries), nullptr);
+  if (!before.empty()) checkLastCopy(process, sharedLength(before, entries));
+}
+
+void OperatorJudge::checkLastCopy(const Process& process, std::size_t firstDeleted) {
+  if (isOver_ || firstDeleted > process.volume.lineage.promises.commit.value) return;
+  timeline_.fail(std::format("{} deletes entry {}, which it has known as committed",
+                             process.volume.member.name(), firstDeleted));
 }
 
 void OperatorJudge::noteKeptCommits(Process& process) {
@@ -178,7 +180,7 @@ void OperatorJudge::noteKeptCommits(Process& process) {
     kept = std::max(kept, commits[0].second);
 }
 
-// The latest, since a restored cluster may use a term again.
+// The latest, since the term of a recovery is not drawn.
 OperatorJudge::Leadership* OperatorJudge::leadershipOf(const Process& follower, Term term,
                                                        ServerId leader) {
   Leadership* ofOtherSide = nullptr;
@@ -226,7 +228,6 @@ void OperatorJudge::checkAcknowledgement(Process& process, Leadership& leadershi
   if (leadership.leader->side != process.side)
     return timeline_.fail(
         std::format("{} has joined {} of the other cluster", member.name(), leader));
-  leadership.firstFollowers.try_emplace(process.id, &process);
   process.hasHadPeer = leadership.leader->hasHadPeer = true;
   if (matchIndex < leadership.firstIndex || matchIndex.value >= leadership.entries.size()) return;
   const StoredEntry& stored = process.volume.lineage.entries.at(matchIndex.value);
@@ -235,7 +236,8 @@ void OperatorJudge::checkAcknowledgement(Process& process, Leadership& leadershi
       process.inHistorySince = timeline_.now();
     return;
   }
-  checkReusedTerm(process, leadership, matchIndex);
+  timeline_.fail(std::format("{} acknowledges entry {} to {}, but does not store it", member.name(),
+                             matchIndex, leader));
 }
 
 OperatorJudge::History& OperatorJudge::historyOf(const Leadership& leadership) {
@@ -262,7 +264,11 @@ void OperatorJudge::call(const Volume& volume, ClientRequest::Kind kind,
                      then = std::move(then)](const Result<std::string>& reply) {
     ++timeline_.counters[reply ? "calls answered" : "calls not answered"];
     if (reply && !isOver_) checkReply(process, *reply, history, observed);
-    if (!reply && reply.error().code == Error::Code::OtherCluster) noteRefusal(process);
+    if (reply && !isOver_) checkRivals(process);
+    if (!reply && reply.error().code == Error::Code::OtherCluster) {
+      if (reply.error().message.contains("serves no client")) checkYielding(process);
+      noteRefusal(process);
+    }
     if (kind == ClientRequest::Kind::Append && !isOver_) checkAppend(process, value, reply);
     then(reply.has_value());
   };
@@ -303,7 +309,7 @@ void OperatorJudge::checkReply(const Process& process, const std::string& reply,
                     other->volume.member.name()));
   }
   const Status status = member.status();
-  const Leadership* leadership = leadershipOf(process, status.term, status.leader.value_or(0));
+  const Leadership* leadership = leadershipOf(process, process.term, status.leader.value_or(0));
   History* history = leadership != nullptr ? leadership->history : nullptr;
   if (!ledger_.isForked(process.key())) history = present_[process.key()];  // it has no other
   checkValues(process, reply);
@@ -317,6 +323,41 @@ void OperatorJudge::checkReply(const Process& process, const std::string& reply,
   } else if (!observed.starts_with(reply)) {
     timeline_.fail(std::format("{} serves '{}' after '{}'", member.name(), reply, observed));
   }
+}
+
+// A cluster and its successor at a member's address have met, once both have served for a while.
+void OperatorJudge::checkRivals(Process& process) {
+  const auto succeeds = [](const Process& successor, const Process& old) {
+    return isRecoveredCluster(successor.cluster) && successor.cluster != old.cluster &&
+           std::ranges::count(old.volume.member.status().members, successor.settings.address,
+                              &MemberStatus::address) != 0;
+  };
+  const Time now = timeline_.now();
+  process.servedAt = now;
+  for (const Process& other : processes_) {
+    if (!other.isUp() || !process.isUp() || other.password != process.password) continue;
+    if (!succeeds(other, process) && !succeeds(process, other)) continue;
+    const Time metAt = std::max(other.admittedAt, process.admittedAt) + 2 * timeToProbe;
+    if (now < metAt) continue;
+    ++timeline_.counters["calls beside a related cluster"];
+    if (other.servedAt < std::max(metAt, now - 1s)) continue;
+    timeline_.fail(std::format("{} serves beside {} of a related cluster",
+                               process.volume.member.name(), other.volume.member.name()));
+  }
+}
+
+// A member refuses for another cluster only if one has run beside it, or has had its ID.
+void OperatorJudge::checkYielding(const Process& process) {
+  const auto isOther = [&](const Process& it) {
+    return it.cluster != 0 && it.hasRunBeside(process) &&
+           (it.cluster != process.cluster || it.original != process.original);
+  };
+  const bool isRecovered = std::ranges::any_of(processes_, [&](const Process& it) {
+    return it.hasRunBeside(process) && isRecoveredCluster(it.cluster);
+  });
+  const bool isAlone = process.volume.member.status().members.size() <= 1;
+  if (isOver_ || (std::ranges::any_of(processes_, isOther) && (isAlone || isRecovered))) return;
+  timeline_.fail(process.volume.member.name() + " refuses its clients without cause");
 }
 
 void OperatorJudge::noteRefusal(Process& process) {

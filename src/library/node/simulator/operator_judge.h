@@ -74,7 +74,8 @@ class OperatorJudge {
     Configuration configuration = {};
     Promises lastPromises = {};
     Error::Code lastProblem = Error::Code::Other;
-    Term firstLastTerm = 0;  // the log's last term at the start
+    Term term = 0;                      // as drawn
+    std::optional<Time> servedAt = {};  // last
     const History* history = nullptr;
     Time inHistorySince = {};
     const Process* refusesFor = nullptr;              // a member of another cluster
@@ -101,7 +102,6 @@ class OperatorJudge {
     StoredLog entries = {};
     History* history = nullptr;  // from its first commit on
     ServerSet members = {};      // of all its configurations
-    std::map<ServerId, const Process*> firstFollowers = {};
   };
 
   // operator_judge.cpp
@@ -111,6 +111,7 @@ class OperatorJudge {
                           const std::function<bool(const Process&)>& fits) const;
   void stepped(Process& process, const Effects& effects, const Server& server);
   void noteEntries(Process& process, const Effects& effects, const Server& server);
+  void checkLastCopy(const Process& process, std::size_t firstDeleted);
   void noteKeptCommits(Process& process);
   void noteLeader(Process& process, const Server& server);
   Leadership* leadershipOf(const Process& follower, Term term, ServerId leader);
@@ -120,6 +121,8 @@ class OperatorJudge {
   void checkValues(const Process& process, std::string reply);
   void checkReply(const Process& process, const std::string& reply, const History* before,
                   std::uint64_t observedBefore);
+  void checkRivals(Process& process);
+  void checkYielding(const Process& process);
   void noteRefusal(Process& process);
 
   // operator_exemptions.cpp
@@ -127,10 +130,7 @@ class OperatorJudge {
   void checkRestore(const Leadership& leadership, const History& abandoned);
   void checkSecondCluster(const Process& leader, const History* first, bool needsVotes);
   std::vector<const Process*> witnessesOf(const History& history) const;
-  void checkReusedTerm(const Process& process, const Leadership& leadership, Index matchIndex);
-  void checkLastCopy(const Process& process, std::size_t firstDeleted, const Leadership* sender);
   bool hasRivalsEntry(const Process& process, const Leadership& leadership) const;
-  bool hasBroughtRivalsTerm(const Process& process, const Leadership& leadership) const;
   bool isAhead(const Process& process) const;
   bool isBehind(const Process& process) const;
   bool isOnlyVoterBesideLaterMember(const Process& process) const;

@@ -9,7 +9,7 @@
 
 namespace raft::node::simulator {
 
-// Both histories begin with an election, so they mostly use the same term.
+// Both histories begin with an election, so their terms mostly have the same number.
 void Operator::restoreAllButOne() {
   const std::vector<Volume*> all = volumesOf(Side::Production);
   const auto runAllBut = [&](const Volume* absent) {
@@ -170,9 +170,20 @@ void Operator::replaceSite(void (Operator::*rescue)(Volume&)) {
     survivor.member.password = configurationOf(survivor).password = next;
   }
   start(survivor);
+  if (Volume& heir = *timeline_.oneOf(all); &heir != &survivor && !rotates && timeline_.oneIn(2)) {
+    wipe(heir);
+    start(heir);
+  }
   wait(timeline_.upTo(4s));
   for (Volume* volume : all) rotates ? launch(*volume) : start(*volume);
   wait(2s);
+  if (timeline_.oneIn(2)) {  // by then, the two clusters have met
+    wait(7s);
+    for (Volume* volume : all) {
+      if (volume->member.isUp()) judge_.call(*volume, ClientRequest::Kind::Append, [](bool) {});
+    }
+    wait(100ms);
+  }
   for (Volume* volume : all) volume->member.secondPassword.clear();
 }
 

@@ -62,7 +62,7 @@ TEST_F(Members, EarlierCopiesYieldToALaterTermAlthoughItsTimeWasSetBack) {
   EXPECT_EQ(read(latest), "latest");
 }
 
-// Both histories have entries of the second term, and the terms show no difference.
+// Both histories have entries of a term with the number 2.
 class ReusedTerm : public Restored {
  protected:
   void SetUp() override {
@@ -97,7 +97,6 @@ TEST_F(ReusedTerm, ItAlsoStopsIfTheLeaderIsElectedAfterItsStart) {
   expectThatItStops();
 }
 
-// No command is left to compare, and the terms agree. Only the times differ.
 TEST_F(ReusedTerm, AMajorityDoesNotYieldToALongerLogOfThatTermAfterCleanStops) {
   for (int i = 0; i < 30; ++i) ASSERT_TRUE(write(ahead, "lost"));
   loseWrites(true);
@@ -108,6 +107,24 @@ TEST_F(ReusedTerm, AMajorityDoesNotYieldToALongerLogOfThatTermAfterCleanStops) {
   restartRestored(true);
   expectThatItStops();
 }
+
+// So many writes follow the restore. The second parameter shifts the random numbers.
+class ReusedTermInSnapshots : public ReusedTerm,
+                              public testing::WithParamInterface<std::tuple<int, int>> {};
+
+TEST_P(ReusedTermInSnapshots, TheMemberWithTheLostWritesStops) {
+  const auto [writes, draws] = GetParam();
+  for (int i = 0; i < draws; ++i) timeline.random.next();
+  loseWrites(true);
+  restore();
+  for (int i = 0; i < writes; ++i) ASSERT_TRUE(call(*restored[0], {.value = "new"}));
+  restartRestored(true);
+  ASSERT_TRUE(call(*restored[0], {.value = "new"}));
+  expectThatItStaysOut();
+}
+
+INSTANTIATE_TEST_SUITE_P(Writes, ReusedTermInSnapshots,
+                         testing::Combine(testing::Values(0, 3, 5, 8, 30), testing::Range(0, 4)));
 
 // Whether the restored members, and the third one, have put their entries into a snapshot.
 class ReusedTermAndStops : public ReusedTerm,

@@ -1,80 +1,11 @@
 // A recovery that retires the old cluster, on the simulator.
 #include "node/members/succession.h"
-#include "node/offline/retiring_recovery.h"
-#include "node/simulator/members_fixture.h"
-#include "node/state/snapshot_stream.h"
+#include "node/simulator/lost_site_fixture.h"
 
 namespace raft::node::simulator::retirement_test {
 namespace {
 
-class Retirement : public Members {
- protected:
-  void SetUp() override {
-    Members::SetUp();
-    timeline.run(1s);
-    for (SimulatedMember& each : cluster.members) {
-      each.crash(Crash::Kill);
-      each.isChecked = false;
-      each.mayStop = true;
-    }
-  }
-  // Returns the number of commands that it keeps.
-  std::uint64_t recover(SimulatedMember& member, bool retires) {
-    member.crash(Crash::Kill);
-    Contents contents;
-    machine::MachineOf<Store> machine([&] { return Store(1, contents, [](const Applied&) {}); });
-    auto survivor = readSurvivor(member.folder, machine);
-    const auto rescue = retires ? recoverAndRetire : recoverAlone;
-    EXPECT_TRUE(survivor && rescue(member.folder, std::move(*survivor), timeline.random.next()));
-    return contents.commands;
-  }
-  void restoreEmptyBackup(SimulatedMember& member, std::uint64_t retires) {
-    for (const auto& [name, bytes] : member.folder.files()) member.folder.erase(name);
-    Contents contents;
-    machine::MachineOf<Store> machine([&] { return Store(1, contents, [](const Applied&) {}); });
-    wal::MemoryFolder backups;
-    ASSERT_TRUE(saveSnapshot(backups, 1, 512, [&](SnapshotSink& sink) { machine.save(sink); }));
-    const auto backup = wal::openSnapshot(backups, 1).value();
-    Restore order{*backup, "backup", member.settings.address, timeline.random.next()};
-    order.retires = retires;
-    ASSERT_TRUE(restoreAlone(member.folder, [&]() -> machine::Machine& { return machine; }, order));
-  }
-  SimulatedMember& newMember() {
-    SimulatedMember& member = joiner();
-    member.isChecked = false;
-    member.mayStop = true;
-    return member;
-  }
-  bool serves(SimulatedMember& member) {
-    if (!member.isUp()) return false;
-    const auto reply = std::make_shared<std::optional<Result<std::string>>>();
-    member.callUnchecked({}, 5s, [reply](const Result<std::string>& it) { *reply = it; });
-    return cluster.await(reply).has_value();
-  }
-  void serveOnce(SimulatedMember& member) {
-    ASSERT_TRUE(member.start() && serves(member));
-    member.crash(Crash::Kill);
-  }
-  void expectRetired(SimulatedMember& member) {
-    ASSERT_TRUE(stops(member));
-    EXPECT_THAT(member.status().problem, testing::HasSubstr("has retired"));
-    member.crash(Crash::PowerCut);
-    const Result<> started = member.start();
-    ASSERT_FALSE(started);
-    EXPECT_EQ(started.error().code, Error::Code::Stale);
-  }
-  void expectToServeBeside(SimulatedMember& other) {
-    ASSERT_TRUE(other.start());
-    timeline.run(5s);
-    ASSERT_TRUE(b.start() && c.start());
-    timeline.run(10s);
-    EXPECT_TRUE(serves(b) && serves(c));
-  }
-
-  SimulatedMember& a = cluster.members[0];
-  SimulatedMember& b = cluster.members[1];
-  SimulatedMember& c = cluster.members[2];
-};
+using Retirement = LostSite;
 
 TEST_F(Retirement, TheLostSiteServesNobodyAndKeepsItsDataEvenAfterTwoRecoveries) {
   recover(a, true);
@@ -129,6 +60,7 @@ TEST_F(Retirement, ACopyOfTheSuccessorForStagingRetiresNobodyEvenAfterItsOwnDisa
   recover(a, true);
   recover(a, false);
   recover(a, true);
+  a.settings.address = cluster.newAddress();
   expectToServeBeside(a);
 }
 
@@ -145,7 +77,7 @@ TEST_F(Retirement, ARehearsalOnACopyRetiresNobodyEvenWhileItsOriginalIsDownLater
   expectToServeBeside(copy);
 }
 
-TEST_F(Retirement, ADrillRetiresNobodyAndServesOnlyWithoutTheListOfProduction) {
+TEST_F(Retirement, ADrillRetiresNobodyAndServesOnlyApartFromProduction) {
   ASSERT_TRUE(b.start() && c.start() && serves(b));
   recover(a, true);
   for (int starts = 0; starts < 2; ++starts) {
@@ -158,6 +90,10 @@ TEST_F(Retirement, ADrillRetiresNobodyAndServesOnlyWithoutTheListOfProduction) {
   }
   for (SimulatedMember* member : {&b, &c}) member->crash(Crash::Kill);
   a.settings.cluster = {};
+  expectToServeBeside(a);
+  EXPECT_FALSE(serves(a));  // production dials it
+  for (SimulatedMember* member : {&a, &b, &c}) member->crash(Crash::Kill);
+  a.settings.address = cluster.newAddress();
   expectToServeBeside(a);
   EXPECT_TRUE(serves(a));
 
@@ -194,6 +130,28 @@ TEST_F(Retirement, ASiteThatWasCutOffWithItsQuorumRetires) {
   ASSERT_TRUE(a.start() && serves(a));
   expectRetired(b);
   expectRetired(c);
+}
+
+TEST_F(Retirement, ARetiredSiteThatRestartsEmptyWaitsAndThenJoins) {
+  recover(a, true);
+  a.settings.cluster = {};
+  ASSERT_TRUE(a.start() && serves(a));
+  for (int phase = 0; phase < 10; ++phase) {
+    for (SimulatedMember* member : {&b, &c}) {
+      member->crash(Crash::Kill);
+      for (const auto& [name, bytes] : member->folder.files()) member->folder.erase(name);
+      member->settings.cluster = {};
+      member->settings.bootstrap = {b.settings.address, c.settings.address};
+      ASSERT_TRUE(member->start());
+    }
+    timeline.run(5300ms);
+    ASSERT_EQ(b.status().cluster, 0U);
+  }
+  EXPECT_THAT(b.status().problem, testing::HasSubstr("add " + a.settings.address));
+  b.settings.bootstrap.push_back(a.settings.address);
+  restart(b);
+  EXPECT_TRUE(votes(b));
+  EXPECT_EQ(b.status().cluster, a.status().cluster);
 }
 
 TEST_F(Retirement, EitherPasswordOfARotationWillDo) {
@@ -244,6 +202,7 @@ TEST_F(Retirement, AStrangerWithTheIdOfTheClusterRetiresNobody) {
   a.crash(Crash::Kill);
   ASSERT_TRUE(writePredecessors(
       a.folder, {{{own, old, 0, b.settings.address, 1}, {own, old, 7, c.settings.address, 1}}}));
+  a.settings.address = cluster.newAddress();
   expectToServeBeside(a);
 }
 

@@ -60,14 +60,9 @@ void runSeedsWith(
 }
 
 Kinds kindsOfOperator() {
-  return {packetName<AheadNotice>(),
-          packetName<StaleNotice>(),
-          packetName<Predecessors>(),
-          packetName<RetireNotice>(),
-          fileName(FileKind::Predecessors),
-          fileName(FileKind::CopiedTo),
-          "mixedHistories",
-          "otherCluster"};
+  return {packetName<AheadNotice>(),    packetName<StaleNotice>(), packetName<Predecessors>(),
+          packetName<RetireNotice>(),   packetName<RivalNotice>(), fileName(FileKind::Predecessors),
+          fileName(FileKind::CopiedTo), "mixedHistories",          "otherCluster"};
 }
 
 Kinds kindsOfSlowRuns() { return {fileName(FileKind::Addresses)}; }
@@ -84,6 +79,7 @@ Kinds allOtherKinds() {
   // Only 0.17.0 sends or writes these.
   kinds.erase(packetName<StandbyRefusal>());
   kinds.erase(packetName<FirstStore>());
+  kinds.erase(packetName<EntryHash>());
   kinds.erase(fileName(FileKind::StoreFirst));
   // The runtime and the server write all but the last. Only recovery_checks.cpp makes that, in a
   // copy that never starts.

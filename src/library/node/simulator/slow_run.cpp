@@ -8,6 +8,7 @@
 #include "node/simulator/environment.h"
 #include "node/simulator/run.h"
 #include "node/simulator/swarm.h"
+#include "raft/drawn_term.h"
 #include "wal/format.h"
 
 namespace raft::node::simulator {
@@ -190,12 +191,12 @@ class SlowRun {
   }
 
   void judgeTerm(const Server& server) {
-    if (transferredTerm_ > wonTerm_)
-      transferredTerm_ = std::max(transferredTerm_, server.currentTerm);
-    if (server.isLeader()) wonTerm_ = std::max(wonTerm_, server.currentTerm);
-    if (!calmTerm_ || server.currentTerm <= std::max(*calmTerm_, transferredTerm_)) return;
-    timeline_.fail(std::format("member {} begins term {}, although the leader is healthy",
-                               server.id, server.currentTerm));
+    const Term term = numberOf(server.currentTerm);
+    if (transferredTerm_ > wonTerm_) transferredTerm_ = std::max(transferredTerm_, term);
+    if (server.isLeader()) wonTerm_ = std::max(wonTerm_, term);
+    if (!calmTerm_ || term <= std::max(*calmTerm_, transferredTerm_)) return;
+    timeline_.fail(
+        std::format("member {} begins term {}, although the leader is healthy", server.id, term));
   }
 
   // Asking for a status takes long, so it does not ask after each event.

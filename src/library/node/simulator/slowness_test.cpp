@@ -84,6 +84,35 @@ TEST_F(Slowness, SlowSyncsElectALeaderWithinFiveSecondsAndAnAlarmNamesTheDisk) {
   EXPECT_EQ(follower().status().electionTimeout, Settings().electionTimeout);
 }
 
+TEST_F(Slowness, ABusyMemberWithAFastDiskNamesTheRealCause) {
+  startIn({});
+  SimulatedMember& busy = leader();
+  busy.syncTime = 10ms;
+  for (int i = 0; i < 5; ++i) {
+    busy.call({}, 30s);
+    timeline.run(5ms);
+    busy.beBusy(200ms);
+    timeline.run(400ms);
+  }
+  EXPECT_TRUE(busy.hasReported("Long commands"));
+  EXPECT_FALSE(busy.hasReported("faster disk"));
+}
+
+TEST_F(Slowness, AMemberThatLagsSaysSoWithinFiveSecondsAndServesAgainAfterwards) {
+  startIn({});
+  SimulatedMember& slow = follower();
+  timeline.run(1s);
+  slow.stall(Worker::Log, 4500ms);
+  ASSERT_TRUE(write(leader()));
+  timeline.run(4300ms);
+  EXPECT_EQ(slow.status().standing, Standing::Waits);
+  EXPECT_THAT(slow.status().problem, HasSubstr("lags behind"));
+  EXPECT_EQ(leader().status().members.at(slow.number() - 1).health, MemberHealth::Lagging);
+  EXPECT_EQ(leader().status().standing, Standing::Serves);
+  timeline.run(1s);
+  EXPECT_EQ(slow.status().standing, Standing::Serves);
+}
+
 TEST_F(Slowness, DisksThatBecameSlowWhileIdleElectALeaderWithinFiveSeconds) {
   startIn({});
   for (int i = 0; i < 5; ++i) {

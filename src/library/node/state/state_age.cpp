@@ -10,6 +10,7 @@ namespace raft::node {
 
 void StateAge::tick(Index applied) {
   update(applied);
+  findLagging();
   if (host_.now() < askAt_) return;
   askAt_ = host_.now() + settings_.electionTimeout / reportsPerTimeout;
   LogEndRequest request{static_cast<std::uint64_t>(host_.bootTime().count())};
@@ -20,8 +21,11 @@ void StateAge::tick(Index applied) {
 
 void StateAge::receive(LinkId link, ServerId from, const LogEndRequest& request) {
   links_.send(link, LogEnd{request.sentAt, server_.log.lastIndex()});
-  if (request.age && std::cmp_less(*request.age, maxClockTime.count()))
-    members_[from].currentAt = host_.bootTime() - Duration(*request.age);
+  Member& member = members_[from];
+  member.toldAge = {};
+  if (!request.age || std::cmp_greater_equal(*request.age, maxClockTime.count())) return;
+  member.toldAge = Duration(*request.age);
+  member.currentAt = host_.bootTime() - member.toldAge;
 }
 
 void StateAge::receive(LinkId, ServerId from, const LogEnd& end) {
@@ -47,6 +51,24 @@ void StateAge::update(Index applied) {
     const auto isCovered = [&](ServerId id) { return members_[id].coveredAt >= time; };
     if (time > own && isMajority(those(voters, isCovered), server_.configuration)) own = time;
   }
+}
+
+// It counts ticks, since a member that wakes or returns needs a round trip to learn its age.
+void StateAge::findLagging() {
+  const std::optional<ServerId> leader = server_.leader();
+  const auto toldAgeOf = [this](ServerId id) {
+    return id == server_.id ? of(id).value_or(Duration()) : members_[id].toldAge;
+  };
+  const Duration most =
+      toldAgeOf(leader.value_or(server_.id)) + timeoutsOfLag * settings_.electionTimeout;
+  const ServerSet answering = links_.answering() | ServerSet{server_.id};
+  lagging_ = those(server_.configuration.members(), [&](ServerId id) {
+    const bool lags = leader && answering.contains(id) && toldAgeOf(id) > most;
+    constexpr int enough = timeoutsToConfirmLag * heartbeatsPerTimeout;
+    int& ticks = members_[id].ticksOfLag;
+    ticks = lags ? std::min(ticks + 1, enough) : 0;
+    return ticks == enough;
+  });
 }
 
 std::optional<Duration> StateAge::of(ServerId member) const {

@@ -23,6 +23,8 @@ class StateAge {
 
   // That member's state has all that was committed this long ago. Nothing if no such time is known.
   std::optional<Duration> of(ServerId member) const;
+  // Those whose state has stayed far older than the leader's. Under too much load, all are old.
+  const ServerSet& lagging() const { return lagging_; }
 
  private:
   // All times are those of Host::bootTime(), which also runs in a suspend.
@@ -30,15 +32,19 @@ class StateAge {
     std::deque<LogEnd> ends = {};        // beyond the applied entries; both fields rise
     std::optional<Time> coveredAt = {};  // after this time, its log had only applied entries
     std::optional<Time> currentAt = {};  // its state has all that was committed before
+    Duration toldAge = {};               // by its last request, however late that has arrived
+    int ticksOfLag = 0;
   };
 
   void update(Index applied);
+  void findLagging();
 
   Host& host_;
   const Settings& settings_;
   const Server& server_;
   Links& links_;
   std::map<ServerId, Member> members_ = {};
+  ServerSet lagging_ = {};
   Time askAt_ = {};
 };
 

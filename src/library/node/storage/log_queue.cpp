@@ -113,7 +113,7 @@ void LogQueue::turn(bool closing) {
     log_.retryCheckpoint();
     isSealed_ = false;
   }
-  if (host_.now() - lastJobEndedAt_ >= syncMemory) jobTimes_ = RecentTimes();
+  if (host_.now() - lastJobEndedAt_ >= syncMemory) jobTimes_ = diskTimes_ = RecentTimes();
   const bool hasWork =
       !queued_.empty() || memberFile_ || isTestingDisk_ || host_.now() >= commitsDueAt();
   if (!hasWork && isSealed_ && commits_.entries().empty() && problem_.empty()) return;
@@ -171,7 +171,10 @@ void LogQueue::onSuccess(const Job& job) {
     unreadable_.reset();
   const bool hasSnapshot = durableSnapshot_ != log_.state().snapshot.lastIncludedIndex;
   // The member file and a checkpoint take several syncs, and a vote takes one.
-  if (!job.memberFile && !hasSnapshot) jobTimes_.add(lastJobEndedAt_ - job.beganAt);
+  if (!job.memberFile && !hasSnapshot) {
+    jobTimes_.add(lastJobEndedAt_ - job.beganAt);
+    diskTimes_.add(std::max(host_.logWorkEndedAt() - job.beganAt, Duration()));
+  }
   // By then, the snapshot before this one is gone, unless a follower still fetches it.
   if (hasSnapshot || log_.keepsOldSegments() != job.keptOldSegments)
     checkpointAt_ = log_.keepsOldSegments() ? lastJobEndedAt_ + delay_ : Time::max();

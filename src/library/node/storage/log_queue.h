@@ -88,6 +88,8 @@ class LogQueue {
   std::uint64_t jobsBegun() const { return jobsBegun_; }
   // How long its last writes have taken. It is 0 if there were none for a while.
   Duration syncTime() const { return jobTimes_.median(); }
+  // The same without the time in which the node was too busy to notice the end.
+  Duration diskTime() const { return diskTimes_.median(); }
   // Why the last job failed. Empty if it did not.
   const std::string& problem() const { return problem_; }
   // Whether a full disk was the cause.
@@ -152,6 +154,7 @@ class LogQueue {
   Time checkpointAt_ = Time::max();
   Time repairAskedAt_ = {};
   RecentTimes jobTimes_;
+  RecentTimes diskTimes_;
   std::string problem_ = {};
 };
 

@@ -36,13 +36,24 @@ void StallWatch::tick(std::uint64_t dataBytes) {
 }
 
 void StallWatch::judgeSyncs() {
-  const Duration sync = log_.syncTime();
-  isSlow_ = sync >= (isSlow_ ? recoveredSyncTime : slowSyncTime);
-  if (!isSlow_) return alarms_.set(Error::Code::DiskSlow, "");
+  const auto judge = [](bool& isSlow, Duration time) {
+    return isSlow = time >= (isSlow ? recoveredSyncTime : slowSyncTime);
+  };
+  const Duration disk = log_.diskTime();
+  const Duration delay = log_.syncTime() - disk;
   alarms_.set(Error::Code::DiskSlow,
-              std::format("A write of the log in {} takes {} ms, so commands and elections are "
-                          "slow. Use a faster disk, or a dedicated one.",
-                          folder_.pathOf(""), sync / std::chrono::milliseconds(1)));
+              judge(isSlow_, disk)
+                  ? std::format("A write of the log in {} takes {} ms, so commands and elections "
+                                "are slow. Use a faster disk, or a dedicated one.",
+                                folder_.pathOf(""), disk / std::chrono::milliseconds(1))
+                  : "");
+  alarms_.set(Error::Code::Busy,
+              judge(isBusy_, delay)
+                  ? std::format("Long commands, such as scripts, or a lack of CPU time delay each "
+                                "write of this member by {} ms. Its disk is not the cause. Split "
+                                "the long commands, or give the member more CPU time.",
+                                delay / std::chrono::milliseconds(1))
+                  : "");
 }
 
 // Returns for how long the probe has been in the queue.

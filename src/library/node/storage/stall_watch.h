@@ -39,6 +39,7 @@ class StallWatch {
   std::uint64_t logJob_ = 0;
   Duration logWaited_ = {};
   bool isSlow_ = false;
+  bool isBusy_ = false;
   Probe machine_ = {Worker::Machine};
   Probe transfer_ = {Worker::Transfer};
 };

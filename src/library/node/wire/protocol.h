@@ -23,7 +23,9 @@ using raft::operator==;
 
 constexpr std::uint32_t protocolVersion = 10;
 constexpr std::uint32_t firstProtocolWithClients = 10;  // its members apply a machine::ClientBatch
-constexpr std::uint32_t oldestProtocolVersion = 9;      // that of release 0.17.0
+constexpr std::uint32_t firstProtocolWithDraws = 10;    // its members show a drawn term as a number
+constexpr std::uint32_t firstProtocolWithRivals = 10;
+constexpr std::uint32_t oldestProtocolVersion = 9;  // that of release 0.17.0
 
 // The first packet of each side. It is repeated when its contents change. With the identity 0 it is
 // anonymous: it tells only the sender's cluster, and each release refuses it.
@@ -248,7 +250,7 @@ struct SnapshotRequest {  // to the leader of `term`: the sender cannot read tha
 };
 
 // Precedes the Hello for a dialler of the same cluster (node/identity/bootstrapper.h), or of a
-// recovered one (node/members/succession.h).
+// related one (node/members/rivals.h and succession.h).
 struct QuorumNotice {
   std::uint64_t cluster = 0;  // the sender's, which has a quorum
 };
@@ -277,15 +279,20 @@ struct LogEnd {  // the answer, on the same connection
   std::uint64_t askedAt = 0;
   Index lastIndex = 0;
 };
-// For these two, see node/identity/peer_histories.h.
-struct HistoryReport {  // answers a FirstLogEnd
+struct HistoryReport {  // answers a FirstLogEnd (node/identity/history_check.h)
   std::vector<wal::EntryId> commits = {};
-  std::optional<std::uint64_t> lastTime = {};  // the cluster's, at the sender's FirstLogEnd
+  std::optional<std::uint64_t> lastTime = {};  // only a member of 0.17.0 sends it
 };
-struct EntryHash {  // follows it, and precedes a leader's first Rpc
+struct EntryHash {  // only a member of 0.17.0 sends it
   wal::EntryId entry = {};
-  std::uint64_t hash = 0;  // of its command
-  Term leadersTerm = 0;    // 0: the sender does not lead the receiver
+  std::uint64_t hash = 0;
+  Term leadersTerm = 0;
+};
+// From a peer: a cluster serves at that address, to which theirs yields. Before a Hello: the sender
+// is a successor that does not yield (node/members/rivals.h).
+struct RivalNotice {
+  std::string address = {};
+  bool isSuccessor = false;
 };
 
 using Packet =
@@ -298,6 +305,6 @@ using Packet =
                  AheadNotice, ProblemReport, SyncReport, CommitReport, FirstStore, HealthReport,
                  Predecessors, RetireNotice, LeaseRequest, LeaseGrant, SnapshotRequest,
                  QuorumNotice, Candidacy, TransferNotice, StandbyRequest, StandbyRefusal,
-                 LogEndRequest, LogEnd, HistoryReport, EntryHash>;
+                 LogEndRequest, LogEnd, HistoryReport, EntryHash, RivalNotice>;
 
 }  // namespace raft::node

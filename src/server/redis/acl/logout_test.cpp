@@ -44,6 +44,34 @@ TEST_F(Logouts, OfDefaultReachOtherMembers) {
   EXPECT_FALSE(after.isClosed() || ann.isClosed());
 }
 
+TEST_F(Logouts, DefaultStaysOffWhileTheMemberLoads) {
+  ServerContext loading;
+  Users users;
+  users.ofDefault.isOff = true;
+  loading.onUsersChanged(users);
+  RespSession guest(loading, 201, "h:3");
+  begin(guest, "SLOWLOG GET");
+  EXPECT_THAT(out, StartsWith("-NOAUTH"));
+}
+
+TEST_F(Logouts, AMemberThatCatchesUpAsksBeforeItAdmitsDefault) {
+  ServerContext behind = {.password = "client", .adminPasswords = {"admin"}};
+  behind.isCatchingUp = [] { return true; };
+  RespSession guest(behind, 201, "h:3");
+  RespSession owner(behind, 202, "h:4");
+  EXPECT_TRUE(begin(guest, "AUTH client").isReadOnly);
+  EXPECT_EQ(out, "");
+  begin(owner, "AUTH admin");
+  EXPECT_EQ(out, ok);
+}
+
+TEST_F(Logouts, DefaultSeesOtherClientsOnlyAfterAReadIndex) {
+  ServerContext replaying = {.adminPasswords = {"admin"}};
+  RespSession guest(replaying, 201, "h:3");
+  EXPECT_TRUE(begin(guest, "SLOWLOG GET").isReadOnly);
+  EXPECT_EQ(out, "");
+}
+
 TEST_F(Logouts, HoldForTheOwnMemberWithoutAQuorum) {
   begin(admin, "CLIENT KILL USER ann");
   admin.fail(true, "Why.", out);

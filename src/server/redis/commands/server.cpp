@@ -60,6 +60,14 @@ void role(RespSession& session, Args, Reply& reply) {
     reply.array(1);
     return reply.bulk(session.server().sentinel().name);
   }
+  if (session.server().hasGivenUp()) {  // as a replica that has no link to its master
+    reply.array(5);
+    reply.bulk("slave");
+    reply.bulk("?");
+    reply.integer(0);
+    reply.bulk("connect");
+    return reply.integer(-1);
+  }
   reply.array(3);
   reply.bulk("master");
   reply.integer(0);

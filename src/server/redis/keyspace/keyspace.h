@@ -65,6 +65,8 @@ class Keyspace {
   // streams' groups. It visits each key. It does nothing unless `from` or now() is after `to`.
   // Unless it `keepsAges`, each moved deadline counts as a write, for eviction and for WATCH.
   void setTimeBack(Millis from, Millis to, bool keepsAges = true);
+  // The same for a later time.
+  void setTimeAhead(Millis from, Millis to);
   // Frees all keys that have expired, however many they are.
   void freeExpired();
   // Frees an expired key, or else some expired fields of a hash, and returns how many. Requires
@@ -124,7 +126,7 @@ class Keyspace {
   // Exchanges all keys of two databases. For WATCH, each key of both has changed then.
   static void swap(Keyspace& one, Keyspace& other);
 
-  // From now on, it logs what undo() needs. Neither advance() nor setTimeBack() may run meanwhile.
+  // From now on, it logs what undo() needs. The time must not change meanwhile.
   // With `patchesStrings`, write() and setDeadline() do not copy a large string.
   void beginUndoLog(bool patchesStrings);
   // Takes back all changes since then, without events. Only endUndoLog() may follow.
@@ -251,6 +253,7 @@ class Keyspace {
   void index(const Item& item, const ItemPointer& pointer);
   std::uint64_t countExpiredIn(const ItemTree& index) const;
   std::uint64_t expireFieldsOf(std::string_view key);
+  void moveTime(Millis from, Millis to, bool keepsAges);
   void moveDeadlinesBack(const std::string& key, Millis by);
   void notifyExpired(const Item& item) const;
 

@@ -36,19 +36,27 @@ void Keyspace::freeExpired() {
   while (expiredCount() != 0) expireFirst();
 }
 
-// A key that moves does not pass those before it, so the next one is always at the same place.
 void Keyspace::setTimeBack(Millis from, Millis to, bool keepsAges) {
   from = std::max(from, now());
-  if (from <= to) return;
+  if (from > to) moveTime(from, to, keepsAges);
+}
+
+void Keyspace::setTimeAhead(Millis from, Millis to) {
+  from = std::max(from, now());
+  if (from < to) moveTime(from, to, true);
+}
+
+// It begins at the end to which the keys move, so that none passes one that has yet to move.
+void Keyspace::moveTime(Millis from, Millis to, bool keepsAges) {
   state_.now = from;
   while (nextDeadline() < from) expireFirst();
   state_.now = to;
   revisionFloor_ = 0;  // as at a member that has just loaded a snapshot
-  for (std::uint64_t place = 0; place < deadlines_.ofKeys.size(); ++place) {
-    const Item& item = deadlines_.ofKeys.at(place);
+  const std::uint64_t count = deadlines_.ofKeys.size();
+  for (std::uint64_t done = 0; done < count; ++done) {
+    const Item& item = deadlines_.ofKeys.at(from > to ? done : count - 1 - done);
     const std::string key(item.key());
-    const Millis deadline = item.deadline() - (from - to);
-    keepsAges ? moveDeadlinesBack(key, from - to) : setDeadline(key, deadline);
+    keepsAges ? moveDeadlinesBack(key, from - to) : setDeadline(key, item.deadline() - (from - to));
   }
   std::vector<std::string> streamKeys;
   std::vector<std::string> hashKeys;
@@ -65,13 +73,17 @@ void Keyspace::setTimeBack(Millis from, Millis to, bool keepsAges) {
   }
 }
 
+// `by` may be negative.
 void Keyspace::moveDeadlinesBack(const std::string& key, Millis by) {
   const ItemTree::SortKey sortKey = sortKeyOf(key);
   ItemPointer& item = *state_.items.findToChange(sortKey);
   removeDerived(sortKey.rank, *item);
   if (item->hasFieldDeadlines()) fields::moveDeadlinesBack(Item::editElements(item), by);
-  if (item->deadline() != never)
-    Item::setMetadata(item, std::max<Millis>(item->deadline() - by, 0), item->revision());
+  if (item->deadline() != never) {
+    const Millis moved = by < 0 ? std::min(item->deadline(), never - 1 + by) - by
+                                : std::max<Millis>(item->deadline() - by, 0);
+    Item::setMetadata(item, moved, item->revision());
+  }
   noteChange(*item);
   addDerived(sortKey.rank, item);
 }

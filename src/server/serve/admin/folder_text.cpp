@@ -51,12 +51,16 @@ std::string logLines(const node::LogSummary& log) {
   return std::format("Term:        {}\nLast entry:  {}\n", log.term.value, last);
 }
 
-std::string timeOfBackup(const wal::BackupHeader& header) {
-  const auto seconds = static_cast<std::time_t>(header.milliseconds / 1000);
+std::string timeText(Duration since1970) {
+  const auto seconds = static_cast<std::time_t>(since1970 / std::chrono::seconds(1));
   std::tm parts = {};
   if (::gmtime_r(&seconds, &parts) == nullptr) return "an unknown time";
   std::array<char, 64> text = {};
   return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &parts)};
+}
+
+std::string timeOfBackup(const wal::BackupHeader& header) {
+  return timeText(std::chrono::milliseconds(std::min(header.milliseconds, farthest / 1000)));
 }
 
 std::string backupSummary(const wal::BackupHeader& header) {

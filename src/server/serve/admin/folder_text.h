@@ -19,6 +19,7 @@ std::string hintAtRewind(const std::string& data);
 // Lines with the term and the last entry.
 std::string logLines(const node::LogSummary& log);
 // "2030-01-31T23:59:59Z".
+std::string timeText(Duration since1970);
 std::string timeOfBackup(const wal::BackupHeader& header);
 // "3 keys of cluster …, taken at …". The backup of an import names no cluster.
 std::string backupSummary(const wal::BackupHeader& header);

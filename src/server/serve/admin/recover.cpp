@@ -9,12 +9,15 @@
 
 #include "node/directory/file_kinds.h"
 #include "node/offline/rescue.h"
+#include "node/offline/rollback.h"
 #include "node/offline/salvage.h"
+#include "node/words.h"
 #include "redis/lua/self_check.h"
 #include "redis/protocol/words.h"
 #include "runtime/rescue.h"
 #include "runtime/threads.h"
 #include "serve/admin/folder_text.h"
+#include "serve/admin/way_back.h"
 #include "serve/flags/subcommand.h"
 #include "serve/member/checked_store.h"
 #include "text/text.h"
@@ -34,14 +37,15 @@ Exit codes: 0 recovered, 1 declined, corrupt or failed, 2 a bad flag, a data dir
 missing or in use, or neither a terminal nor --yes.)";
 
 constexpr const char* recoveryWarning = R"(
-This makes the data directory a new cluster of one, with a new ID. It cannot be undone.
+This makes the data directory a new cluster of one, with a new ID.
 - Writes that only the other members had are lost, even if they were acknowledged.
 - If a log file of this directory is cut short, the writes after the cut are lost, too.
 - All entries that it keeps take effect, even those that were never acknowledged.
-- Its history is deleted. For an earlier state, or beside a corrupt log, try `raftlab rewind` first.
+- Its present files, with the history, stay in a directory before-recovery-N within it. For an
+  earlier state, or beside a corrupt log, try `raftlab rewind` first.
 - The other members can never join with their old data. Stop them first: if a majority of them
-  returns, it continues as the old cluster, with other data. With --retire-old-cluster, they stop
-  when they meet the new one, unless it finds them with a quorum at its first start.
+  returns, and cannot reach the new cluster, it serves its old data. Once the two meet, one refuses
+  clients. With --retire-old-cluster, the old one stops, unless it has a quorum at the first start.
 
 If the others can return, start them instead: that loses nothing. If several members survive, run
 `raftlab inspect` on each. The best is the one whose last entry has the highest term and, among
@@ -89,18 +93,50 @@ std::string warningOfLoss(wal::Folder& folder, const node::Survivor& survivor) {
       survivor.last.value + 1, end.value, ofDamage);
 }
 
+std::string lastWriteLine(const node::Survivor& survivor) {
+  const Duration time = survivor.state.time();
+  const Duration age =
+      std::chrono::floor<Duration>(std::chrono::system_clock::now().time_since_epoch()) - time;
+  return std::format("Last write:  {}, {}\n", timeText(time),
+                     age < Duration() ? "after this machine's time" : node::spanText(age) + " ago");
+}
+
+int recover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor survivor) {
+  const node::MemberRecord self = survivor.roster.self;
+  const auto before = node::memberFileBytes(folder);
+  const auto file = node::readRosterFile(folder).value_or(std::nullopt);
+  const bool isRepeated = file && file->marker == node::Marker::Recovery;
+  const auto wayBack = keepWayBack(flags.data, isRepeated);
+  if (!wayBack) return failToRecover(wayBack.error().message + " Nothing was changed.");
+  const auto cluster =
+      runtime::recoverSurvivor(folder, std::move(survivor), flagNames(), flags.retires);
+  if (!cluster) {
+    std::error_code ignored;  // it only takes a name
+    if (!isRepeated && node::isUnchanged(folder, before))
+      std::filesystem::remove_all(*wayBack, ignored);
+    return failToRecover(cluster.error().message);
+  }
+  writeOutput(std::format(
+      "Recovered: member {} is the only member of the new cluster {}.\n"
+      "Start it as before. Then start each new member with an empty directory, and with\n"
+      "--bootstrap or --join {} in place of --cluster.\n"
+      "The old data directory is now {}.\n"
+      "Delete it once you trust the data, to free its space.\n",
+      self.id.value, clusterIdText(*cluster), self.address, wayBack->string()));
+  return exitSuccess;
+}
+
 int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor survivor,
                   std::uint64_t keys) {
-  const node::MemberRecord self = survivor.roster.self;
-  const bool isRemoved = self.state == node::MemberRecord::State::Removed;
+  const bool isRemoved = node::isRemoved(survivor.roster.self);
   const std::string ofWrongMember = warningOfWrongMember(survivor.roster);
   const auto log = node::LogSummary::of(survivor.log.state());
   const std::string summary = std::format(
-      "Directory:   {}\n{}{}Keys:        {}\n{}{}{}{}", flags.data, rosterLines(survivor.roster),
+      "Directory:   {}\n{}{}{}Keys:        {}\n{}{}{}{}", flags.data, rosterLines(survivor.roster),
       survivor.last > log.lastIndex
           ? std::format("Last entry:  {}, in a snapshot\n", survivor.last.value)
           : logLines(log),
-      keys, warningOfLoss(folder, survivor),
+      lastWriteLine(survivor), keys, warningOfLoss(folder, survivor),
       isRemoved ? "\nThis member was removed, so it lacks all later writes.\n" : "",
       ofWrongMember.empty() ? "" : "\n" + text::wrapped(ofWrongMember, 100), recoveryWarning);
   if (!writeOutput(summary)) return exitBadInput;
@@ -110,15 +146,7 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
         "continue.");
   }
   if (!flags.yes && !askForConfirmation()) return failToRecover("Nothing was changed.");
-  const auto cluster =
-      runtime::recoverSurvivor(folder, std::move(survivor), flagNames(), flags.retires);
-  if (!cluster) return failToRecover(cluster.error().message);
-  writeOutput(std::format(
-      "Recovered: member {} is the only member of the new cluster {}.\n"
-      "Start it as before. Then start each new member with an empty directory, and with\n"
-      "--bootstrap or --join {} in place of --cluster.\n",
-      self.id.value, clusterIdText(*cluster), self.address));
-  return exitSuccess;
+  return recover(flags, folder, std::move(survivor));
 }
 
 int runRecover(const RecoverFlags& flags) {

@@ -80,6 +80,7 @@ const char* healthName(MemberHealth health) {
     case MemberHealth::Diverged: return "diverged";
     case MemberHealth::DiskFull: return "diskFull";
     case MemberHealth::FilesLost: return "filesLost";
+    case MemberHealth::Lagging: return "lagging";
   }
   return "healthy";
 }

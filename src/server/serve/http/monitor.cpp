@@ -108,7 +108,7 @@ void Monitor::checkReadiness(const HttpServer::Respond& respond) const {
   if (HttpReply live = liveness(); live.status != HTTP_STATUS_OK) return respond(std::move(live));
   // A read would wait for a leader for longer than most probes do.
   const Status status = member_.load()->status();
-  if (!status.leader && !status.problem.empty()) {
+  if (status.standing != Standing::Serves && !status.problem.empty()) {
     return respond({HTTP_STATUS_SERVICE_UNAVAILABLE, status.problem + "\n"});
   }
   const auto own = std::ranges::find(status.members, status.id, &MemberStatus::id);

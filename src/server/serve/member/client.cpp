@@ -214,7 +214,7 @@ void ClientConnection::submit(redis::PendingRequest request) {
     isInBlockingCommand_ = true;
     return shared_.service.waiters->add(session_.client.id, request.bytes);
   }
-  if (session_.isSettingUp() && shared_.hasGivenUp()) {
+  if (session_.isSettingUp() && shared_.service.hasGivenUp()) {
     ++shared_.failed.notDone;
     return session_.fail(false, {}, replies_);
   }

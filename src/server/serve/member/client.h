@@ -54,8 +54,6 @@ class ClientConnection {
     DroppedClients dropped = {};
     RequestTotals requests = {};
     bool isOutOfService = false;  // a request that fails then ends its connection
-    // Whether it has been so for longer than an election takes.
-    std::function<bool()> hasGivenUp = [] { return false; };
     BufferBudget* budget = nullptr;
     std::vector<std::uint64_t> waitingForRoom = {};  // each gets a resume() when the budget eases
     // Tells, once, that this connection has passed the handshake of TLS and given the password.

@@ -91,7 +91,7 @@ const trace::Names& memberNames() {
     while (all.size() < ServerSet::maxServers) {
       all.push_back("member " + std::to_string(all.size() + 1));
     }
-    return trace::Names(std::move(all));
+    return trace::Names(std::move(all), true);
   }();
   return names;
 }

@@ -27,12 +27,17 @@ bool keepsClients(const MemberStatus* member) {
           member->health == MemberHealth::FilesLost);
 }
 
-// Whether commands can succeed at this member, as far as it knows.
-bool canServe(const Status& status) {
-  if (!status.leader || !keepsClients(memberWithId(status, status.id))) return false;
-  if (status.problemCode == Error::Code::OtherCluster) return status.members.size() > 1;
-  return status.problemCode != Error::Code::NoLeader &&
-         status.problemCode != Error::Code::CannotWrite;
+bool canServe(const Status& status) { return status.standing == Standing::Serves; }
+
+bool lags(const Status& status) {
+  const MemberStatus* own = memberWithId(status, status.id);
+  return own != nullptr && own->health == MemberHealth::Lagging;
+}
+
+// A member knows the age of its state once it has caught up for the first time.
+bool isCatchingUp(const Status& status, bool isLoading) {
+  const MemberStatus* own = memberWithId(status, status.id);
+  return status.leader && (isLoading || own == nullptr || !own->lagTime || lags(status));
 }
 
 // Whether it reaches no quorum, or not the leader that another member has.
@@ -56,8 +61,11 @@ Failover::Failover(Host& host, const ServerSettings& settings, ClientConnection:
                    ClientPool& clients)
     : host_(host), settings_(settings), shared_(shared), clients_(clients) {
   shared_.service.sentinel = [this] { return view(shared_.member->status()); };
-  shared_.hasGivenUp = [this] {
+  shared_.service.hasGivenUp = [this] {
     return phase_ == Phase::GivenUp && !canServe(shared_.member->status());
+  };
+  shared_.service.isCatchingUp = [this] {
+    return isCatchingUp(shared_.member->status(), shared_.service.isLoading());
   };
   if (settings_.clusterEnabled) {
     shared_.service.cluster = [this] { return clusterView(shared_.member->status()); };
@@ -121,7 +129,10 @@ bool Failover::shouldGiveUp(const Status& status) const {
   const Duration waited =
       (ticks_ - 1) * tickInterval;  // the first tick may come just after the loss
   const Duration grace = std::max<Duration>(2 * settings_.member.electionTimeout, minQuorumGrace);
-  return waited >= settings_.member.timeout ||
+  // One that is being stopped has no problem, and its clients get the replies that it still can
+  // give.
+  const bool refuses = status.standing == Standing::Refuses && !status.problem.empty();
+  return refuses || waited >= settings_.member.timeout ||
          (phase_ == Phase::Serving && isCutOff(status) && waited >= grace);
 }
 
@@ -139,6 +150,7 @@ void Failover::announce() {
 void Failover::tick() {
   announce();
   const Status status = shared_.member->status();
+  if (lags(status)) dismissCaches();
   shared_.isOutOfService = !canServe(status) && !shared_.service.isLoading();
   if (!shared_.isOutOfService) {
     ticks_ = 0;
@@ -163,15 +175,21 @@ void Failover::giveUp(const Status& status) {
 }
 
 // The port for clients announces no mere change of leader, which would break good connections.
+// But a priority says that the new leader is the better place for them.
 void Failover::announceLostMasters(const Status& status, const SentinelInstance& master) {
+  const MemberStatus* leader = memberWithId(status, status.leader.value_or(0));
   std::erase_if(masters_, [&](const auto& known) {
     const auto& [id, lost] = known;
-    if (keepsClients(memberWithId(status, id))) return false;
+    const MemberStatus* old = memberWithId(status, id);
+    const bool isLost = !keepsClients(old);
+    if (!isLost && (leader == nullptr || old->priority >= leader->priority)) return false;
     const std::string subject =
         std::format("{} {} {}", settings_.sentinelName, lost.host, lost.port);
     redis::pubsub::Broker& broker = shared_.service.broker;
-    broker.announce("+sdown", "master " + subject);
-    broker.announceAtSentinelPort("+sdown", "master " + subject);
+    if (isLost) {
+      broker.announce("+sdown", "master " + subject);
+      broker.announceAtSentinelPort("+sdown", "master " + subject);
+    }
     broker.announce("+switch-master", std::format("{} {} {}", subject, master.host, master.port));
     return true;
   });
@@ -185,6 +203,15 @@ void Failover::announceNewMaster(const SentinelInstance& master) {
   if (old.empty() || old == lastMaster_) return;
   shared_.service.broker.announceAtSentinelPort(
       "+switch-master", std::format("{} {} {}", settings_.sentinelName, old, lastMaster_));
+}
+
+// Their invalidations are late, and a library empties its cache when its connection ends.
+void Failover::dismissCaches() {
+  std::vector<std::uint64_t> ids;
+  for (const auto& [id, session] : shared_.service.sessions) {
+    if (shared_.service.tracker.involves(id)) ids.push_back(id);
+  }
+  for (const std::uint64_t id : ids) clients_.at(id).drop({});
 }
 
 // An operator's connection stays: it is newer than the loss, or busy with RAFT, as for a backup.

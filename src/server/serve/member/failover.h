@@ -12,7 +12,7 @@ namespace raft::serve {
 
 class Failover {
  public:
-  // Fills in ServerContext::sentinel, ServerContext::cluster and Shared::isOutOfService. The
+  // Fills in Shared::isOutOfService, and what ServerContext takes from the member's standing. The
   // arguments must outlive this object.
   Failover(Host& host, const ServerSettings& settings, ClientConnection::Shared& shared,
            ClientPool& clients);
@@ -33,6 +33,7 @@ class Failover {
   void giveUp(const Status& status);
   void announceLostMasters(const Status& status, const redis::SentinelView::Instance& master);
   void announceNewMaster(const redis::SentinelView::Instance& master);
+  void dismissCaches();
   void dismissClients();
 
   Host& host_;

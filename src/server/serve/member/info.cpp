@@ -69,6 +69,12 @@ Fields memoryFields(const ServerSettings& settings, const ServerStats& stats,
   return fields;
 }
 
+// Each member that serves takes writes, so to a client it is a master.
+Fields replicationFields(const redis::ServerContext& service) {
+  if (!service.hasGivenUp()) return {{"role", "master"}, {"connected_slaves", "0"}};
+  return {{"role", "slave"}, {"master_link_status", "down"}, {"connected_slaves", "0"}};
+}
+
 Fields keyspaceFields(const redis::Dataset& data) {
   Fields fields;
   for (redis::DatabaseIndex index = 0; index < redis::databaseCount; ++index) {
@@ -179,8 +185,7 @@ std::vector<redis::InfoSection> infoSections(const ServerSettings& settings,
           {"Memory", memoryFields(settings, stats, store, status.version)},
           {"Persistence", {{"loading", store != nullptr ? "0" : "1"}}},
           {"Stats", statsFields(service, stats)},
-          // Each member takes writes, so to a client each is a master.
-          {"Replication", {{"role", "master"}, {"connected_slaves", "0"}}},
+          {"Replication", replicationFields(service)},
           {"CPU", cpuFields()},
           {"Cluster", {{"cluster_enabled", settings.clusterEnabled ? "1" : "0"}}},
           {"Raft", raftFields(status)},

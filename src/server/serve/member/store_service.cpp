@@ -145,6 +145,7 @@ void StoreService::adjust(node::ServiceSettings& settings) {
   settings.bootstrapsFromBackup = !settings_.restore.empty();
   settings.reservedEntryBytes = node::maxCommandBytes;
   settings.history = settings_.history;
+  settings.followsClocksFrom = redis::firstVersionThatFollowsClocks;
   settings.onHistory = [this](const node::HistoryReach& reach) { sample_.history = reach; };
   settings.onHistoryLost = [this](const node::HistoryLoss& loss) {
     host_->log({.kind = "other", .event = "historyLost", .message = node::sentenceOf(loss)});
@@ -196,6 +197,7 @@ void StoreService::watchMemory() {
   const machine::Machine* machine = peek_();
   if (machine == nullptr) return;
   const redis::Dataset& data = storeOf(*machine).data();
+  shared_.service.defaultBeforeLoad = data.users.ofDefault;  // no event tells of a start's
   sample_.keys = data.keyCount();
   sample_.dataBytes = data.countedBytes(machine->version);
   sample_.evictableBytes = redis::evictableBytes(data);

@@ -1,0 +1,61 @@
+#include "serve/admin/way_back.h"
+
+#include <format>
+
+#include "node/directory/file_kinds.h"
+#include "runtime/posix_folder.h"
+
+namespace raft::serve {
+namespace way_back {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path pathOf(const fs::path& data, int number) {
+  return data / std::format("before-recovery-{}", number);
+}
+
+// A running member changes the reserve and the lock, and a start needs neither.
+void linkFiles(const fs::path& data, const fs::path& target) {
+  fs::remove_all(target);
+  fs::create_directory(target, data);
+  for (const fs::directory_entry& entry : fs::directory_iterator(data)) {
+    const std::string name = entry.path().filename();
+    const bool isNeeded = name != node::fileName(node::FileKind::Reserve) &&
+                          name != node::fileName(node::FileKind::Lock);
+    if (isNeeded && entry.is_regular_file()) fs::create_hard_link(entry, target / name);
+  }
+}
+
+Result<> sync(const fs::path& directory) {
+  const auto folder = runtime::PosixFolder::openUnlocked(directory);
+  if (!folder) return notDone(folder.error().message);
+  const wal::Result<> synced = (*folder)->sync();
+  return synced ? Result<>() : notDone(synced.error().message);
+}
+
+Result<fs::path> keep(const fs::path& data, bool isRepeated) {
+  int number = 1;
+  while (fs::exists(pathOf(data, number))) ++number;
+  if (isRepeated && number > 1) return pathOf(data, number - 1);
+  const fs::path unfinished = data / "before-recovery.tmp";
+  linkFiles(data, unfinished);
+  if (const Result<> synced = sync(unfinished); !synced) return std::unexpected(synced.error());
+  fs::rename(unfinished, pathOf(data, number));
+  if (const Result<> synced = sync(data); !synced) return std::unexpected(synced.error());
+  return pathOf(data, number);
+}
+
+}  // namespace
+}  // namespace way_back
+
+Result<std::filesystem::path> keepWayBack(const std::filesystem::path& data, bool isRepeated) {
+  try {
+    return way_back::keep(data, isRepeated);
+  } catch (const std::filesystem::filesystem_error& error) {
+    return notDone(std::format("Cannot keep the old files of {} as hard links: {}.", data.string(),
+                               error.code().message()));
+  }
+}
+
+}  // namespace raft::serve

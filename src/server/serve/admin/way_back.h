@@ -1,0 +1,16 @@
+// Keeps a data directory as it was before a recovery, in a directory within it.
+//
+// The files are hard links, which take no time and no free space. That is enough, since a recovery
+// and a member write only files that they have created themselves.
+#pragma once
+#include <filesystem>
+
+#include "node/result.h"
+
+namespace raft::serve {
+
+// Returns the path of that directory. An interrupted recovery has already changed the files, so
+// its repetition keeps the last way back, if there is one.
+Result<std::filesystem::path> keepWayBack(const std::filesystem::path& data, bool isRepeated);
+
+}  // namespace raft::serve
