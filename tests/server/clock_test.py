@@ -29,7 +29,7 @@ class Clocks(ServerTest):
     def start(self, member, hours):
         plain = member.command
         if hours:
-            member.command = ["env", f"LD_PRELOAD={FAKETIME[0]}", f"FAKETIME=+{hours}h",
+            member.command = ["env", f"LD_PRELOAD={FAKETIME[0]}", f"FAKETIME={hours:+}h",
                               "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0",
                               *plain]
         member.start()
@@ -44,7 +44,7 @@ class Clocks(ServerTest):
         until(lambda: member.call("GET", "short") is None, "the end of the lock")
 
     def single_whose_time_is_ahead(self):
-        member = self.single(*PATIENT, "--max-version", 6)
+        member = self.single(*PATIENT)
         self.restart(member, hours=8)
         self.assertEqual(member.call("SET", "lock", "x", "EX", 2 * HOUR), "OK")
         self.restart(member)
@@ -78,16 +78,22 @@ class Clocks(ServerTest):
         member.kill()
         self.assert_that_the_time_is_right(member.start())
 
-    def test_a_time_that_is_ahead_mends_itself_before_the_first_command(self):
-        for end in (Server.stop, Server.kill):
-            member = self.single(*PATIENT)
-            self.restart(member, hours=24)
-            self.assertEqual(member.call("SET", "lock", "x", "EX", 2 * HOUR), "OK")
-            end(member)
-            member.start()
-            self.assertEqual(member.call("SET", "token", "x", "EXAT", int(time.time()) + HOUR), "OK")
-            self.assertEqual(round(member.call("TTL", "token") / HOUR), 1)
-            self.assert_that_the_time_is_right(member)
+    def test_a_time_that_is_ahead_takes_no_absolute_deadline(self):
+        member = self.single_whose_time_is_ahead()
+        command = ("SET", "token", "x", "EXAT", int(time.time()) + HOUR)
+        member.kill()
+        self.assertRegex(member.start().call(*command), "^-ERR .*admin set-time")
+        self.admin(member, "set-time")
+        until(lambda: member.call(*command) == "OK", "an absolute deadline")
+        self.assertEqual(round(member.call("TTL", "token") / HOUR), 1)
+
+    def test_one_start_with_a_slow_clock_loses_no_key(self):
+        member = self.single(*PATIENT)
+        self.assertEqual(member.call("SET", "key", "x", "EX", HOUR), "OK")
+        self.restart(member, hours=-8)
+        self.assertEqual(member.call("SET", "other", "x"), "OK")
+        self.restart(member)
+        self.assertEqual(member.call("GET", "key"), "x")
 
     def test_catching_up_with_a_right_clock_shortens_no_lock(self):
         cluster = self.cluster(*PATIENT)

@@ -50,7 +50,7 @@ class Manual(Operator):
         self.lose_the_quorum_for_a_while()
         self.type("db2,db3# systemctl stop raftlab")
         self.walk(*STEPS)
-        self.type("db1# raftlab inspect /var/lib/raftlab/old.*", "...", "Whole: ...")
+        self.type("db1# raftlab inspect /var/lib/raftlab/before-recovery-1", "...", "Whole: ...")
 
     def walk(self, *sections):
         for text in sections:

@@ -60,8 +60,8 @@ class Standby(VolumeTest):
         for member in main:
             member.kill()
         standby.stop()
-        printed = self.run_program("recover", "--yes", "--retire-old-cluster", "--data", standby.data)
-        self.assertRegex(printed.stdout, r"Last write:  \d{4}-\S+Z, \d+ m?s ago\n(?s:.*)Recovered")
+        done = self.run_program("recover", "--yes", "--retire-old-cluster", "--data", standby.data)
+        self.assertRegex(done.stdout, r"Last write:  \d{4}-\S+Z, \d+ m?s ago\n(?s:.*)Recovered")
         standby.command = [each for each in as_standby if each != "--standby"]
         self.intend([standby])
         self.assertEqual(standby.start().call("INCR", "x"), 2)
@@ -115,6 +115,7 @@ class Standby(VolumeTest):
         for member in self.voters:
             self.assertRegex(member.call("SET", "lock", "old", "NX"), "^-CLUSTERDOWN .*no client")
             until(lambda: member.info("replication")["role"] == "slave", "its role")
+        self.assertIn("serves no client", self.admin(self.voters[0], "status"))
         self.assertEqual(self.standby.call("GET", "lock"), "new")
 
 

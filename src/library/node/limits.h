@@ -123,6 +123,9 @@ constexpr std::uint64_t maxKeptDigests = 16;       // per member
 // Clocks.
 constexpr Duration maxClockSkew = std::chrono::seconds(1);     // more raises an alarm
 constexpr Duration maxClockTime = std::chrono::years(10'000);  // so that no sum of times overflows
+// A leader sets a time back that is ahead by less. If the clocks were the ones that are wrong, and
+// are corrected during an outage, deadlines would then pass early by as much.
+constexpr Duration maxMendedLead = std::chrono::minutes(1);
 constexpr int clockSlewDivisor = 1000;  // a time that is ahead of the clocks loses one part in this
 
 // The disk. Its reserve has room for a copy of the log, and a cushion. That is

@@ -31,7 +31,7 @@ struct ServiceSettings {
   // The list is never empty: an empty password stands for none.
   std::function<std::vector<std::string>()> clientPasswords = {};
   // From this version on, the machine's onTimeSet() also takes a later time, and the cluster's time
-  // follows each jump of the clocks by such a call (calls/clock.h).
+  // follows jumps of the clocks by such a call (calls/clock.h).
   std::optional<MachineVersion> followsClocksFrom = {};
   Budgets budgets = {};
   // Whether all commands stay in memory, for a StepListener that needs them.

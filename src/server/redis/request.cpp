@@ -1,7 +1,8 @@
 // A request, in the encodings of raft/wire.h:
 //
 //   number   the format: 1, or 2 if the header has what only that holds, or 3 for isDiskFull, or 5
-//            for a user or an address, or 6 for a client; there is no format 4
+//            for a user or an address, or 6 for a client, or 7 for isTimeAhead; there is no format
+//            4
 //   number   the protocol: 2 or 3
 //   numbers  the five Limits, in their order
 //   bool     isTransaction
@@ -14,7 +15,7 @@
 //     bool     isDiskFull
 //     number   the user
 //     bytes    the address
-//   in format 6:
+//   from format 6 on:
 //     number   the client
 //   then, to the end, commands: the number of words, and each word as bytes
 #include "redis/request.h"
@@ -30,7 +31,7 @@ namespace raft::redis {
 
 namespace {
 
-constexpr std::uint64_t latestFormat = 6;
+constexpr std::uint64_t latestFormat = 7;
 
 void forEachLimit(auto& limits, const auto& visit) {
   for (auto* limit : {&limits.requestBytes, &limits.replyBytes, &limits.memoryBytes,
@@ -80,6 +81,7 @@ void readCommand(wire::Reader& reader, std::vector<std::string_view>& words) {
 }  // namespace
 
 MachineVersion RequestHeader::since() const {
+  if (isTimeAhead) return firstVersionThatFollowsClocks;
   if (client != 0) return firstVersionOfRedis74;
   if (user != acl::defaultUserId || !address.empty()) return firstVersionWithUsers;
   if (isDiskFull) return 3;
@@ -148,6 +150,7 @@ std::optional<RequestReader> RequestReader::open(std::string_view request) {
   reader.take(header.isTransaction);
   readWatches(reader, header.watches);
   header.isDiskFull = format == 3;
+  header.isTimeAhead = format == firstVersionThatFollowsClocks.value;
   if (format >= 2) {
     readDatabases(reader, header);
     header.deadline = static_cast<Millis>(reader.number(INT64_MAX));

@@ -174,7 +174,7 @@ void RespSession::answerLocally(const ResolvedCommand& command, std::string& out
   } else if ((*command)->is(CommandKind::Ping) && server_.isLoading()) {
     reply.error(loadingError);
   } else if (isTurnedAway(**command)) {
-    (*command)->hasTrait(trait::setsUp) ? close() : reply.error(givenUpError);
+    (*command)->is(CommandKind::Hello) ? close() : reply.error(givenUpError);
   } else if ((*command)->is(CommandKind::Ping) && subscriber.isRestricted() && args.size() <= 2) {
     pubsub::pingWhileSubscribed(args, reply);
   } else if (const auto* handler = std::get_if<CommandSpec::SessionHandler>(&(*command)->handler)) {

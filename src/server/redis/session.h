@@ -72,6 +72,8 @@ struct ServerContext {
   std::function<bool()> isLoading = [] { return false; };
   // Whether it has a leader, and has yet to apply much of what that has committed.
   std::function<bool()> isCatchingUp = [] { return false; };
+  // Whether the cluster's time is further ahead of the clocks than its leader mends.
+  std::function<bool()> isTimeAhead = [] { return false; };
   // Whether it has not served for longer than an election takes. Clients should leave it then.
   std::function<bool()> hasGivenUp = [] { return false; };
   // The data as far as this member has applied the log. Null while it loads.

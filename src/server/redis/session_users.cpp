@@ -232,15 +232,17 @@ std::string RespSession::encodeHeader(bool sendsAddress) {
   if (sendsAddress && (user() || server_.version() >= firstVersionWithUsers))
     address_ = Address::Sent;
   const bool isAdmin = client.isAdmin && server_.version() >= firstVersionWithLogouts;
-  return beginRequest({.protocol = client.protocol,
-                       .limits = server_.limits,
-                       .isTransaction = transaction.has_value(),
-                       .watches = transaction ? watches : std::vector<Watch>(),
-                       .database = client.database,
-                       .isDiskFull = setsDiskFullFlag(),
-                       .user = user() ? userId() : acl::idOfDefault(logoutsAtLogin_, isAdmin),
-                       .address = address_ == Address::Sent ? client.address : std::string(),
-                       .client = server_.tracker.involves(client.id) ? client.id : 0});
+  return beginRequest(
+      {.protocol = client.protocol,
+       .limits = server_.limits,
+       .isTransaction = transaction.has_value(),
+       .watches = transaction ? watches : std::vector<Watch>(),
+       .database = client.database,
+       .isDiskFull = setsDiskFullFlag(),
+       .user = user() ? userId() : acl::idOfDefault(logoutsAtLogin_, isAdmin),
+       .address = address_ == Address::Sent ? client.address : std::string(),
+       .client = server_.tracker.involves(client.id) ? client.id : 0,
+       .isTimeAhead = server_.isTimeAhead() && server_.version() >= firstVersionThatFollowsClocks});
 }
 
 // Call it for each command that needsAddress(), in a batch that has begun.

@@ -48,6 +48,17 @@ TEST_F(SetTime, EachKeyAndFieldKeepsItsTimeWhenTheTimeCatchesUp) {
   EXPECT_EQ(say({"PEXPIRETIME", "last"}), ":" + std::to_string(never - 1) + "\r\n");
 }
 
+TEST_F(SetTime, ATimeThatIsAheadTakesNoAbsoluteDeadlineNotEvenFromAScript) {
+  server.service.version = [this] { return server.version; };
+  server.service.isTimeAhead = [] { return true; };
+  EXPECT_EQ(say({"SET", "key", "x", "EX", "10"}), "+OK\r\n");
+  for (const std::string& reply :
+       {say({"SET", "key", "y", "EXAT", "9000000000"}), say({"PEXPIREAT", "key", "1"}),
+        say({"EVAL", "return redis.call('expireat', 'key', 1)", "0"})})
+    EXPECT_TRUE(reply.contains("admin set-time")) << reply;
+  EXPECT_EQ(say({"GET", "key"}), "$1\r\nx\r\n");
+}
+
 TEST_F(SetTime, AKeyThatHasExpiredDoesNotReturn) {
   for (int i = 0; i < 3000; ++i) say({"SET", std::to_string(i), "x", "PX", "10"});
   server.clock += 20;

@@ -298,7 +298,8 @@ std::string Store::run(const Context& context, std::string_view bytes) {
                           .database = header.database,
                           .observer = observer_,
                           .isDiskFull = header.isDiskFull,
-                          .isTransaction = header.isTransaction};
+                          .isTransaction = header.isTransaction,
+                          .isTimeAhead = header.isTimeAhead};
   const std::uint64_t salt = request.random.next();
   for (Keyspace& keys : data_.databasesInUse()) keys.advance(millisOf(context.time), salt);
   data_.setDefaults(version);

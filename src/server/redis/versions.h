@@ -22,7 +22,7 @@
 //       subscribers for scripts; refuses new deadlines of fields and longer names at full memory,
 //       and frees expired keys within a pipeline there; demands `showsValue` and
 //       `needsOfAllKeys` of the rows, and lists only the keys that a user's patterns match;
-//       keeps each TTL when the time jumps ahead
+//       keeps each TTL when the time jumps ahead, and has isTimeAhead of request.h
 //
 // A released version never changes: not its commands, options, prices or words. The recorded logs
 // in tests/released/ guard that.

@@ -59,9 +59,9 @@ TEST_F(StoreVersions, AReadGoesByTheVersionInForce) {
 }
 
 TEST_F(StoreVersions, ARequestOfALaterFormatStopsTheMember) {
-  EXPECT_THAT([&] { store.apply(context, '\7' + beginRequest({}).substr(1)); },
+  EXPECT_THAT([&] { store.apply(context, '\10' + beginRequest({}).substr(1)); },
               testing::ThrowsMessage<std::runtime_error>(
-                  HasSubstr("has format 7, which needs a later release")));
+                  HasSubstr("has format 8, which needs a later release")));
 }
 
 TEST(CommandTable, HasNoRowOfALaterVersionThanTheStoreNames) {

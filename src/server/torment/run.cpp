@@ -46,6 +46,15 @@ void reportProgress(const RunState& run, const ClientStats& stats, const ObjectP
   }
 }
 
+void noteOperations(const ClientStats& stats, Summary& summary) {
+  summary.operations = stats.outcomes();
+  summary.answered = stats.answered();
+  summary.hasEnoughOperations =
+      hasEnoughOperations(stats) &&
+      std::min(summary.queues.delivered, summary.messages) >= enoughOperations;
+  summary.longestOutage = stats.longestOutage();
+}
+
 void runWorkload(const RunPlan& plan, Testbed& testbed, RunState& run, RunRecord& record) {
   std::optional<MemberNumbers> numbers = awaitService(testbed, run);
   if (!numbers) return;
@@ -83,12 +92,7 @@ void runWorkload(const RunPlan& plan, Testbed& testbed, RunState& run, RunRecord
   objects.finish(contents ? &*contents : nullptr);
 
   summary.faults = nemesis.counts();
-  summary.operations = stats.outcomes();
-  summary.answered = stats.answered();
-  summary.hasEnoughOperations =
-      hasEnoughOperations(stats) &&
-      std::min(summary.queues.delivered, summary.messages) >= enoughOperations;
-  summary.longestOutage = stats.longestOutage();
+  noteOperations(stats, summary);
   summary.objects = objects.objectsChecked();
   summary.members = testbed.members().size();
   summary.keys = contents ? contents->size() : 0;

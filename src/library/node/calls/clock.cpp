@@ -50,7 +50,7 @@ Duration ClusterClock::withoutJump(Duration time) const {
 bool ClusterClock::mustSetBack() const {
   if (!followsClocks() || isBeingSet()) return false;
   const Duration earliestRight = runningTime() - maxClockSkew;
-  if (ownClock() >= earliestRight) return false;
+  if (ownClock() >= earliestRight || runningTime() - majorityClock() > maxMendedLead) return false;
   ServerSet behind = {server_.id};
   for (const auto& [id, peer] : peers_) {
     if (!server_.configuration.isVoter(id) || !isRecent(peer, host_.now())) continue;

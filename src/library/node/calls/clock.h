@@ -5,8 +5,9 @@
 // wrong, or there is only one member. It then goes on by the monotonic clock, so that it never
 // stands still, until a SetTime entry sets it back.
 //
-// With ServiceSettings::followsClocksFrom, a leader writes that entry by itself. And if the clocks
-// jump ahead, it holds the time until an AdvanceTime entry has told the machine so.
+// With ServiceSettings::followsClocksFrom, a leader writes that entry by itself for a small lead.
+// And if the clocks jump ahead, it holds the time until an AdvanceTime entry has told the machine
+// so.
 #pragma once
 #include <algorithm>
 #include <cstdint>
@@ -32,7 +33,8 @@ class ClusterClock {
   Duration runningTime() const;
   // The time that a SetTime entry should set. That is now(), unless it is ahead of the clocks.
   Duration corrected() const;
-  // For a leader that follows the clocks: whether all that it hears are behind the cluster's time.
+  // For a leader that follows the clocks: whether all that it hears are a little behind the
+  // cluster's time.
   bool mustSetBack() const;
   // Call it in each tick. Returns the entry that a leader must write, if any.
   std::optional<machine::AdvanceTime> takeDueAdvance();

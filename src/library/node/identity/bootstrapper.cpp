@@ -41,15 +41,9 @@ void Bootstrapper::tick() {
   watchOwnAddress();
 }
 
-// Returns why it waits, as a clause, if an operator may have to act.
-std::string Bootstrapper::tryToCreate() {
+// As a clause. Empty if no cluster has a claim on them.
+std::string Bootstrapper::whyAddressesAreOwned() const {
   const std::string& option = settings_.names.bootstrap;
-  const std::set<std::string> listed(settings_.bootstrap.begin(), settings_.bootstrap.end());
-  if (!listed.contains(settings_.address)) {
-    return std::format(
-        "{} does not name its address, {}. Start the listed members, or add it to the list.",
-        option, settings_.address);
-  }
   // All listed members may have lost their data, and a new cluster would serve none.
   if (host_.now() < ownedUntil_) {
     return std::format(
@@ -64,6 +58,19 @@ std::string Bootstrapper::tryToCreate() {
         "to {1}. To create a new one, use other addresses.",
         successor, option);
   }
+  return {};
+}
+
+// Returns why it waits, as a clause, if an operator may have to act.
+std::string Bootstrapper::tryToCreate() {
+  const std::string& option = settings_.names.bootstrap;
+  const std::set<std::string> listed(settings_.bootstrap.begin(), settings_.bootstrap.end());
+  if (!listed.contains(settings_.address)) {
+    return std::format(
+        "{} does not name its address, {}. Start the listed members, or add it to the list.",
+        option, settings_.address);
+  }
+  if (std::string why = whyAddressesAreOwned(); !why.empty()) return why;
   const Links::Answer own = {roster_.self, links_.ownProcess(), settings_.standby};
   std::vector<MemberRecord> founders;
   std::string restorer;

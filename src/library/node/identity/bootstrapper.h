@@ -46,6 +46,7 @@ class Bootstrapper {
   bool needsFirstLeader() const;
   std::string watchOtherQuorum();
   void watchOwnAddress();
+  std::string whyAddressesAreOwned() const;
   std::string tryToCreate();
 
   Host& host_;

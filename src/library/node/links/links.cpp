@@ -119,11 +119,8 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
     } else if constexpr (std::same_as<Kind, RetireNotice>) {
       return !mustObey(it, link) || deliver(id, link.peer().id, *packet);
     } else if constexpr (std::same_as<Kind, QuorumNotice>) {
-      link.answer.claim = Rivals::Claim::Quorum;
+      link.answer.claims = true;
       if (!link.dialledAddress.empty()) succession_.onAnswer(link.dialledAddress, it);
-      return true;
-    } else if constexpr (std::same_as<Kind, RivalNotice>) {
-      handshake.isPeer() ? rivals_.learn(it) : void(link.answer.claim = Rivals::Claim::Succession);
       return true;
     } else {
       link.note(it);
@@ -131,6 +128,7 @@ bool Links::handleFrame(LinkId id, Link& link, std::string_view body, const Deli
       if constexpr (std::same_as<Kind, StandbyRefusal>) reportRefusedStandby(link, it);
       if (!handshake.isPeer()) return true;
       if constexpr (std::same_as<Kind, FirstLogEnd>) link.hasFirstLogEnd = true;
+      if constexpr (std::same_as<Kind, RivalNotice>) rivals_.yieldTo(it.address);
       if constexpr (std::same_as<Kind, AliveResponse>) onAlive(link, it.requestId);
       if constexpr (std::same_as<Kind, Predecessors>) {
         if (succession_.learn(it)) broadcast(it);

@@ -244,8 +244,7 @@ void Links::noteOwnCopy(const Handshake& handshake) {
 void Links::noteQuorum(const Link& link) {
   const std::string& address = link.peer().address;
   const bool wasNoted = otherQuorums_.erase(link.dialledAddress) != 0;
-  if (link.answer.claim == Rivals::Claim::None || link.handshake.hello().cluster != roster_.cluster)
-    return;
+  if (!link.answer.claims || link.handshake.hello().cluster != roster_.cluster) return;
   const bool isProved = !host_.hasPassword() || link.handshake.proof() == Proof::Given ||
                         (wasNoted && link.isProbe());
   const auto isPeer = [&](const auto& it) {

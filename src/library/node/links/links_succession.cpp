@@ -12,11 +12,8 @@ void Links::onOtherCluster(const Hello& hello, Link& link) {
   if (link.dialledAddress.empty() && hasCommonProtocol(hello)) {
     for (const std::string& address : succession_.onCall(hello))
       open(address, Handshake::Role::Prober);
-    using enum Rivals::Claim;
-    const Rivals::Claim claim = callbacks_.hasQuorum() ? rivals_.claimTo(hello) : None;
-    if (claim != None) append(link, QuorumNotice{roster_.cluster});
-    if (claim == Succession && hello.version >= firstProtocolWithRivals)
-      append(link, RivalNotice{roster_.self.address, true});
+    if (callbacks_.hasQuorum() && rivals_.claimsTo(hello))
+      append(link, QuorumNotice{roster_.cluster});
   }
   sendRetireNotices(hello, link);
 }
@@ -40,10 +37,10 @@ bool Links::hasSamePassword(const Link& link) const {
 void Links::noteRival(const Link& link) {
   Rivals::Answer answer = link.answer;
   answer.isProved = hasSamePassword(link);
-  const auto notice = rivals_.onAnswer(link.dialledAddress, link.handshake.hello(), answer);
-  if (!notice) return;
+  if (!rivals_.onAnswer(link.dialledAddress, link.handshake.hello(), answer)) return;
   for (const auto& [peer, id] : sendLinks_) {
-    if (links_.at(id).handshake.hello().version >= firstProtocolWithRivals) send(id, *notice);
+    if (links_.at(id).handshake.hello().version >= firstProtocolWithRivals)
+      send(id, RivalNotice{link.dialledAddress});
   }
 }
 

@@ -5,18 +5,16 @@
 namespace raft::node {
 
 void Rivals::onLeader() {
-  if (std::exchange(hasHadLeader_, true)) return;
-  std::erase_if(successors_, [](const auto& each) { return each.second == Claim::Quorum; });
+  hasHadLeader_ = true;
+  successors_.clear();
 }
 
 // An old cluster claims nothing before its first election, or it would win each race at its start.
-Rivals::Claim Rivals::claimTo(const Hello& dialler) const {
-  if (yieldsToSuccessor() || succession_.isLooking() || succession_.spares(dialler.cluster))
-    return Claim::None;
-  const bool isSuccessor = mayHaveReplaced(roster_, dialler);
-  if (isSuccessor && roster_.members.size() > 1) return Claim::Succession;
-  const bool claims = isSuccessor || (hasHadLeader_ && isRecoveredCluster(dialler.cluster));
-  return claims && predecessors_.empty() ? Claim::Quorum : Claim::None;
+// Nor does a drill that has seen production, which may merely be restarting.
+bool Rivals::claimsTo(const Hello& dialler) const {
+  if (succession_.isLooking() || succession_.spares(dialler.cluster)) return false;
+  if (mayHaveReplaced(roster_, dialler)) return !hasYielded_;
+  return hasHadLeader_ && isRecoveredCluster(dialler.cluster) && !yields();
 }
 
 bool Rivals::onCall(const Hello& dialler) {
@@ -31,27 +29,22 @@ bool Rivals::isPredecessor(const std::string& address, std::uint64_t cluster) co
          (isRecoveredFrom(roster_.cluster, cluster) || roster_.members.size() == 1);
 }
 
-std::optional<RivalNotice> Rivals::onAnswer(const std::string& address, const Hello& hello,
-                                            const Answer& answer) {
+bool Rivals::onAnswer(const std::string& address, const Hello& hello, const Answer& answer) {
   if (!isOfOtherCluster(roster_, hello)) {
     successors_.erase(address);
     onRefused(address);
-  } else if (memberAt(roster_.members, address) != nullptr && isRecoveredCluster(hello.cluster) &&
-             !isRecoveredFrom(roster_.cluster, hello.cluster)) {
-    if (!answer.isProved || answer.claim == Claim::None) return std::nullopt;
-    if (answer.claim == Claim::Quorum && !hasHadLeader_) successors_.emplace(address, answer.claim);
-    if (answer.claim == Claim::Quorum) return std::nullopt;
-    successors_[address] = Claim::Succession;
-    return RivalNotice{address, true};
-  } else if (answer.claim == Claim::None) {
-    // A drill must not take over while production restarts a member.
-    if (roster_.members.size() > 1) predecessors_.erase(address);
-  } else if (isPredecessor(address, hello.cluster)) {
-    if (answer.getsRetireNotice && retiring_.insert(address).second) return std::nullopt;
-    predecessors_.insert(address);
-    return RivalNotice{address, false};
+    return false;
   }
-  return std::nullopt;
+  if (!answer.claims) return false;
+  if (memberAt(roster_.members, address) != nullptr && isRecoveredCluster(hello.cluster) &&
+      !isRecoveredFrom(roster_.cluster, hello.cluster)) {
+    if (answer.isProved && !hasHadLeader_) successors_.insert(address);
+    return false;
+  }
+  if (!isPredecessor(address, hello.cluster)) return false;
+  if (answer.getsRetireNotice && retiring_.insert(address).second) return false;  // it will stop
+  yieldTo(address);
+  return true;
 }
 
 // The old cluster must not take over while its successor restarts.
@@ -61,13 +54,10 @@ void Rivals::onRefused(const std::string& address) {
   retiring_.erase(address);
 }
 
-void Rivals::learn(const RivalNotice& ofPeer) {
-  if (ofPeer.isSuccessor) {
-    if (memberAt(roster_.members, ofPeer.address) != nullptr)
-      successors_[ofPeer.address] = Claim::Succession;
-  } else if (isPrintableAddress(ofPeer.address) && predecessors_.size() < ServerSet::maxServers) {
-    predecessors_.insert(ofPeer.address);
-  }
+void Rivals::yieldTo(const std::string& address) {
+  if (!isPrintableAddress(address) || predecessors_.size() >= ServerSet::maxServers) return;
+  predecessors_.insert(address);
+  hasYielded_ = true;
 }
 
 std::set<std::string> Rivals::addressesToProbe() const {
@@ -83,7 +73,7 @@ std::string Rivals::whyYielding() const {
         "member serves no client. Its data stays. To join that cluster, move this data directory "
         "aside, and start with that address in {}. If that cluster is only a drill, stop it, and "
         "restart this member.",
-        successors_.begin()->first, settings_.names.bootstrap);
+        *successors_.begin(), settings_.names.bootstrap);
   }
   if (predecessors_.empty()) return {};
   return std::format(

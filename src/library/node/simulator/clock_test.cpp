@@ -218,10 +218,18 @@ TEST_F(FollowedClocks, TheMachineLearnsOfEachJumpOfTheMajorityAndOfNoOther) {
   leader().wallOffset = -8h;
   timeline.run(2s);
   EXPECT_EQ(leader().contents.timeSets, 0U);
-  putTimeAhead();
+  setAllClocks(30s);
+  EXPECT_TRUE(isNear(30s));
+  setAllClocks(0s);
   EXPECT_TRUE(isNear(0s));
   EXPECT_EQ(leader().contents.timeSets, 2U);
   EXPECT_EQ(countOf(TimeAhead), 0);
+}
+
+TEST_F(FollowedClocks, ClocksThatFallFarBehindSetNoTimeBack) {
+  setAllClocks(-8h);
+  EXPECT_TRUE(isNear(0s));
+  EXPECT_EQ(leader().contents.timeSets, 0U);
 }
 
 TEST_F(FollowedClocks, AnOutagePassesButCatchingUpWithARightClockDoesNot) {
@@ -239,8 +247,8 @@ TEST_F(FollowedClocks, AnOutagePassesButCatchingUpWithARightClockDoesNot) {
 }
 
 TEST_F(FollowedClocks, ATimeThatIsAheadAtAStartIsSetBackBeforeTheFirstCommand) {
-  setAllClocks(24h);
-  ASSERT_TRUE(isNear(24h));
+  setAllClocks(30s);
+  ASSERT_TRUE(isNear(30s));
   for (SimulatedMember& member : cluster.members) {
     member.crash(Crash::Kill);
     member.wallOffset = {};

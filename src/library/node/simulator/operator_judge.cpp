@@ -346,17 +346,17 @@ void OperatorJudge::checkRivals(Process& process) {
   }
 }
 
-// A member refuses for another cluster only if one has run beside it, or has had its ID.
+// A member that is alone may take any other for a second cluster, also a copy of itself.
 void OperatorJudge::checkYielding(const Process& process) {
-  const auto isOther = [&](const Process& it) {
-    return it.cluster != 0 && it.hasRunBeside(process) &&
-           (it.cluster != process.cluster || it.original != process.original);
-  };
-  const bool isRecovered = std::ranges::any_of(processes_, [&](const Process& it) {
-    return it.hasRunBeside(process) && isRecoveredCluster(it.cluster);
-  });
   const bool isAlone = process.volume.member.status().members.size() <= 1;
-  if (isOver_ || (std::ranges::any_of(processes_, isOther) && (isAlone || isRecovered))) return;
+  const auto isCause = [&](const Process& it) {
+    const bool mayBeRelated =
+        it.cluster != process.cluster &&
+        (isRecoveredCluster(it.cluster) || isRecoveredCluster(process.cluster));
+    return &it != &process && it.cluster != 0 && it.hasRunBeside(process) &&
+           (isAlone || mayBeRelated);
+  };
+  if (isOver_ || std::ranges::any_of(processes_, isCause)) return;
   timeline_.fail(process.volume.member.name() + " refuses its clients without cause");
 }
 

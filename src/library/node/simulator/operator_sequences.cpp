@@ -170,9 +170,15 @@ void Operator::replaceSite(void (Operator::*rescue)(Volume&)) {
     survivor.member.password = configurationOf(survivor).password = next;
   }
   start(survivor);
-  if (Volume& heir = *timeline_.oneOf(all); &heir != &survivor && !rotates && timeline_.oneIn(2)) {
-    wipe(heir);
+  if (!rotates && isFree(pool_.back()) && volumes_.size() < maxVolumes && timeline_.oneIn(2)) {
+    // The successor grows, and is down when the old members boot.
+    Volume& heir = newVolume(Side::Production, pool_.back());
     start(heir);
+    wait(3s);
+    stop(survivor);
+    for (Volume* volume : all) {
+      if (volume != &survivor) start(*volume);
+    }
   }
   wait(timeline_.upTo(4s));
   for (Volume* volume : all) rotates ? launch(*volume) : start(*volume);

@@ -60,17 +60,20 @@ TEST_P(Successor, ADrillAtAMembersAddressYieldsEvenWhileProductionRestartsAMembe
   for (SimulatedMember* member : {&b, &c}) member->crash(Crash::Kill);
   timeline.run(5s);
   EXPECT_TRUE(serves(a));
+  ASSERT_TRUE(b.start() && c.start() && serves(b));
+  timeline.run(5s);
+  expectRefusal(a);
 }
 
-TEST_P(Successor, AnOldSiteThatWasCutOffYieldsToOneThatHasGrown) {
+TEST_P(Successor, ADrillWithTwoMembersYieldsAsAWhole) {
   SimulatedMember& heir = newMember();
   a.settings.cluster = {};
   for (const SimulatedMember* old : {&b, &c}) cluster.separate(a, *old, 20s);
   ASSERT_TRUE(b.start() && c.start() && serves(b) && a.start() && heir.start() && votes(heir));
   timeline.run(30s);
-  expectRefusal(b);
-  expectRefusal(c);
-  EXPECT_TRUE(serves(a) && serves(heir));
+  expectRefusal(a);
+  expectRefusal(heir);
+  EXPECT_TRUE(serves(b) && serves(c));
 }
 
 TEST_P(Successor, OneThatListsTheOldClusterFromAnotherAddressYields) {

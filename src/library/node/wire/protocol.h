@@ -288,11 +288,8 @@ struct EntryHash {  // only a member of 0.17.0 sends it
   std::uint64_t hash = 0;
   Term leadersTerm = 0;
 };
-// From a peer: a cluster serves at that address, to which theirs yields. Before a Hello: the sender
-// is a successor that does not yield (node/members/rivals.h).
-struct RivalNotice {
+struct RivalNotice {  // the cluster yields to an old one at that address (node/members/rivals.h)
   std::string address = {};
-  bool isSuccessor = false;
 };
 
 using Packet =

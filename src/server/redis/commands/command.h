@@ -52,6 +52,7 @@ struct RequestState {
   bool isRunningInOverdraft = false;  // execute() has got `mayOverdraw` for this command
   bool isDiskFull = false;            // RequestHeader::isDiskFull
   bool isTransaction = false;
+  bool isTimeAhead = false;      // RequestHeader::isTimeAhead
   std::string unsupported = {};  // for PassedLimit::Unsupported
   // Hashes of the scripts that have run, as far as a member can keep them compiled, and their size.
   std::vector<std::uint64_t> distinctScripts = {};

@@ -135,6 +135,11 @@ std::expected<Millis, std::string> parseDeadline(const WriteCall& call, std::str
                                                  TimeFormat format, std::int64_t minimum) {
   const std::optional<std::int64_t> number = parseInteger(word);
   if (!number) return std::unexpected(std::string(notAnInteger));
+  if (format.isAbsolute && call.request.isTimeAhead) {
+    return std::unexpected(
+        "ERR the cluster's time is ahead of its clocks, so this deadline would come too early: "
+        "give a TTL, or run `raftlab admin set-time`");
+  }
   Millis deadline = 0;
   if (*number < minimum || __builtin_mul_overflow(*number, format.unit, &deadline) ||
       __builtin_add_overflow(deadline, format.isAbsolute ? 0 : call.keys().now(), &deadline)) {

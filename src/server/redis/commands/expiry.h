@@ -35,7 +35,7 @@ struct ExpireOptions {
 std::expected<ExpireOptions, std::string> parseExpireOptions(Args words);
 
 // Returns the deadline, which is before `never`. Returns the error reply instead if the word is not
-// an integer, is below `minimum`, or overflows.
+// an integer, is below `minimum`, overflows, or is absolute while the cluster's time is ahead.
 std::expected<Millis, std::string> parseDeadline(const WriteCall& call, std::string_view word,
                                                  TimeFormat format, std::int64_t minimum);
 

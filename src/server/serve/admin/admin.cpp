@@ -180,7 +180,10 @@ Result<std::unique_ptr<RespClient>> connectAsAdmin(const RespClientOptions& targ
   auto client = RespClient::open(target, adminTimeout);
   const Result<RespReply> pong =
       client ? (*client)->call({"PING"}, adminTimeout) : std::unexpected(client.error());
-  if (pong && (!pong->isError() || pong->errorCode() == "LOADING")) return client;
+  // An operator needs a member most while it loads, or cannot serve.
+  if (pong &&
+      (!pong->isError() || pong->errorCode() == "LOADING" || pong->errorCode() == "CLUSTERDOWN"))
+    return client;
   if (pong && pong->errorCode() == "NOAUTH") {
     return notDone(target.address + " needs a password. Give --password-file.");
   }

@@ -15,6 +15,7 @@
 #include "runtime/threads.h"
 #include "serve/admin/folder_text.h"
 #include "serve/admin/status_text.h"
+#include "serve/admin/way_back.h"
 #include "serve/flags/subcommand.h"
 #include "serve/json.h"
 #include "serve/member/checked_store.h"
@@ -98,6 +99,7 @@ std::string contentsOfFile(const SurveyedFile& file) {
   const node::FileRules* rules = node::rulesOf(file.name);
   if (rules != nullptr && rules->kind != node::FileKind::Segment && file.kind != Snapshot)
     return std::string(rules->purpose);
+  if (file.name.starts_with(wayBackPrefix)) return "the directory as it was before a recovery";
   if (file.kind == Other) return "unknown file";
   std::string description = file.kind == Segment
                                 ? contentsOfSegment(file)

@@ -41,8 +41,7 @@ This makes the data directory a new cluster of one, with a new ID.
 - Writes that only the other members had are lost, even if they were acknowledged.
 - If a log file of this directory is cut short, the writes after the cut are lost, too.
 - All entries that it keeps take effect, even those that were never acknowledged.
-- Its present files, with the history, stay in a directory before-recovery-N within it. For an
-  earlier state, or beside a corrupt log, try `raftlab rewind` first.
+- The history ends. For an earlier state, or beside a corrupt log, try `raftlab rewind` first.
 - The other members can never join with their old data. Stop them first: if a majority of them
   returns, and cannot reach the new cluster, it serves its old data. Once the two meet, one refuses
   clients. With --retire-old-cluster, the old one stops, unless it has a quorum at the first start.
@@ -101,34 +100,10 @@ std::string lastWriteLine(const node::Survivor& survivor) {
                      age < Duration() ? "after this machine's time" : node::spanText(age) + " ago");
 }
 
-int recover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor survivor) {
-  const node::MemberRecord self = survivor.roster.self;
-  const auto before = node::memberFileBytes(folder);
-  const auto file = node::readRosterFile(folder).value_or(std::nullopt);
-  const bool isRepeated = file && file->marker == node::Marker::Recovery;
-  const auto wayBack = keepWayBack(flags.data, isRepeated);
-  if (!wayBack) return failToRecover(wayBack.error().message + " Nothing was changed.");
-  const auto cluster =
-      runtime::recoverSurvivor(folder, std::move(survivor), flagNames(), flags.retires);
-  if (!cluster) {
-    std::error_code ignored;  // it only takes a name
-    if (!isRepeated && node::isUnchanged(folder, before))
-      std::filesystem::remove_all(*wayBack, ignored);
-    return failToRecover(cluster.error().message);
-  }
-  writeOutput(std::format(
-      "Recovered: member {} is the only member of the new cluster {}.\n"
-      "Start it as before. Then start each new member with an empty directory, and with\n"
-      "--bootstrap or --join {} in place of --cluster.\n"
-      "The old data directory is now {}.\n"
-      "Delete it once you trust the data, to free its space.\n",
-      self.id.value, clusterIdText(*cluster), self.address, wayBack->string()));
-  return exitSuccess;
-}
-
 int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor survivor,
-                  std::uint64_t keys) {
-  const bool isRemoved = node::isRemoved(survivor.roster.self);
+                  std::uint64_t keys, const std::string& ofWayBack) {
+  const node::MemberRecord self = survivor.roster.self;
+  const bool isRemoved = node::isRemoved(self);
   const std::string ofWrongMember = warningOfWrongMember(survivor.roster);
   const auto log = node::LogSummary::of(survivor.log.state());
   const std::string summary = std::format(
@@ -139,14 +114,46 @@ int askAndRecover(const RecoverFlags& flags, wal::Folder& folder, node::Survivor
       lastWriteLine(survivor), keys, warningOfLoss(folder, survivor),
       isRemoved ? "\nThis member was removed, so it lacks all later writes.\n" : "",
       ofWrongMember.empty() ? "" : "\n" + text::wrapped(ofWrongMember, 100), recoveryWarning);
-  if (!writeOutput(summary)) return exitBadInput;
+  if (!writeOutput(summary + ofWayBack + "\n")) return exitBadInput;
   if (!flags.yes && ::isatty(STDIN_FILENO) == 0) {
     return reportBadInput(
         "Nothing was changed: there is no terminal to ask for confirmation. Give --yes to "
         "continue.");
   }
   if (!flags.yes && !askForConfirmation()) return failToRecover("Nothing was changed.");
-  return recover(flags, folder, std::move(survivor));
+  const auto cluster =
+      runtime::recoverSurvivor(folder, std::move(survivor), flagNames(), flags.retires);
+  if (!cluster) return failToRecover(cluster.error().message);
+  writeOutput(std::format(
+      "Recovered: member {} is the only member of the new cluster {}.\n"
+      "Start it as before. Then start each new member with an empty directory, and with\n"
+      "--bootstrap or --join {} in place of --cluster.\n",
+      self.id.value, clusterIdText(*cluster), self.address));
+  return exitSuccess;
+}
+
+// The way back comes before the question, so that the operator knows whether there is one.
+int recoverWithWayBack(const RecoverFlags& flags, wal::Folder& folder, node::Survivor survivor,
+                       std::uint64_t keys) {
+  const auto before = node::memberFileBytes(folder);
+  const auto file = node::readRosterFile(folder).value_or(std::nullopt);
+  const bool isRepeated = file && file->marker == node::Marker::Recovery;
+  const auto wayBack = keepWayBack(flags.data, isRepeated);
+  const std::string sentence =
+      wayBack ? std::format(
+                    "The present files stay, with the history, in {}.\n"
+                    "Delete that directory once you trust the data, to free its space.\n",
+                    wayBack->string())
+              : std::format(
+                    "There is no way back: the present files cannot stay as hard links. {}\n"
+                    "To keep them and the history, copy the directory first.\n",
+                    wayBack.error().message);
+  const int exitCode = askAndRecover(flags, folder, std::move(survivor), keys, sentence);
+  if (exitCode != exitSuccess && wayBack && !isRepeated && node::isUnchanged(folder, before)) {
+    std::error_code ignored;  // it only takes a name
+    std::filesystem::remove_all(*wayBack, ignored);
+  }
+  return exitCode;
 }
 
 int runRecover(const RecoverFlags& flags) {
@@ -176,7 +183,7 @@ int runRecover(const RecoverFlags& flags) {
         flags.data +
         " has the data of another program, not of raftlab-server. Nothing was changed.");
   }
-  return askAndRecover(flags, **folder, std::move(*survivor), store.keys());
+  return recoverWithWayBack(flags, **folder, std::move(*survivor), store.keys());
 }
 
 }  // namespace

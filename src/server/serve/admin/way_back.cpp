@@ -12,8 +12,10 @@ namespace {
 namespace fs = std::filesystem;
 
 fs::path pathOf(const fs::path& data, int number) {
-  return data / std::format("before-recovery-{}", number);
+  return data / std::format("{}{}", wayBackPrefix, number);
 }
+
+fs::path unfinishedIn(const fs::path& data) { return data / "before-recovery.tmp"; }
 
 // A running member changes the reserve and the lock, and a start needs neither.
 void linkFiles(const fs::path& data, const fs::path& target) {
@@ -38,7 +40,7 @@ Result<fs::path> keep(const fs::path& data, bool isRepeated) {
   int number = 1;
   while (fs::exists(pathOf(data, number))) ++number;
   if (isRepeated && number > 1) return pathOf(data, number - 1);
-  const fs::path unfinished = data / "before-recovery.tmp";
+  const fs::path unfinished = unfinishedIn(data);
   linkFiles(data, unfinished);
   if (const Result<> synced = sync(unfinished); !synced) return std::unexpected(synced.error());
   fs::rename(unfinished, pathOf(data, number));
@@ -53,8 +55,9 @@ Result<std::filesystem::path> keepWayBack(const std::filesystem::path& data, boo
   try {
     return way_back::keep(data, isRepeated);
   } catch (const std::filesystem::filesystem_error& error) {
-    return notDone(std::format("Cannot keep the old files of {} as hard links: {}.", data.string(),
-                               error.code().message()));
+    std::error_code ignored;  // the next recovery tries again
+    std::filesystem::remove_all(way_back::unfinishedIn(data), ignored);
+    return notDone(error.code().message() + ".");
   }
 }
 

@@ -4,10 +4,13 @@
 // and a member write only files that they have created themselves.
 #pragma once
 #include <filesystem>
+#include <string_view>
 
 #include "node/result.h"
 
 namespace raft::serve {
+
+constexpr std::string_view wayBackPrefix = "before-recovery-";
 
 // Returns the path of that directory. An interrupted recovery has already changed the files, so
 // its repetition keeps the last way back, if there is one.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/limits.h"
 #include "redis/eviction.h"
 #include "serve/admin/folder_text.h"
 #include "serve/admin/status_text.h"
@@ -51,6 +52,8 @@ Result<> StoreService::attach(Host& host, runtime::Member& member,
   shared_.clusterTime = [time = std::move(time)] {
     return std::chrono::floor<std::chrono::milliseconds>(time()).count();
   };
+  // Each request asks, so only those before the first tick look at the clocks.
+  shared_.service.isTimeAhead = [this] { return isTimeAhead_ ? *isTimeAhead_ : isTimeAhead(); };
   clients_ = std::make_unique<ClientPool>(host, shared_, stats_, settings_);
   if (Result<> listening = clients_->listen(); !listening) return listening;
   failover_ = std::make_unique<Failover>(host, settings_, shared_, *clients_);
@@ -177,9 +180,19 @@ void StoreService::noteRoom(const node::Event& event) {
   if (cleared != nullptr && cleared->code == Error::Code::NoRoom) why.clear();
 }
 
+// A clock with which no majority agrees says nothing.
+bool StoreService::isTimeAhead() const {
+  if (peek_() == nullptr) return false;
+  const std::chrono::milliseconds lead(shared_.clusterTime() - host_->wallClock());
+  return lead > node::maxMendedLead &&
+         !std::ranges::contains(shared_.member->status().alarms, Error::Code::WrongClock,
+                                &Alarm::code);
+}
+
 void StoreService::scheduleTick() {
   timer_->set(host_->now() + tickInterval, [this] {
     scheduleTick();
+    if (peek_() != nullptr) isTimeAhead_ = isTimeAhead();
     watchMemory();
     freeKeys();
     onTick();

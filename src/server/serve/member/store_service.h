@@ -62,6 +62,7 @@ class StoreService {
   void prepareThreads();
   void noteBackup(const wal::BackupHeader& header);
   void noteRoom(const node::Event& event);
+  bool isTimeAhead() const;
   void scheduleTick();
   void watchMemory();
   void freeKeys();
@@ -71,6 +72,7 @@ class StoreService {
 
   const ServerSettings& settings_;
   Host* host_ = nullptr;
+  std::optional<bool> isTimeAhead_ = {};  // at the last tick
   Host::Instant startedAt_ = {};
   ClientConnection::Shared shared_ = {};
   redis::Observer observer_ = {};
