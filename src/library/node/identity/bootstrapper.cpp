@@ -54,7 +54,7 @@ std::string Bootstrapper::whyAddressesAreOwned() const {
   }
   if (const std::string successor = links_.successorOfAddress(); !successor.empty()) {
     return std::format(
-        "the cluster of {0} has retired a member at this address. To join that cluster, add {0} "
+        "the cluster of {0} has replaced a member at this address. To join that cluster, add {0} "
         "to {1}. To create a new one, use other addresses.",
         successor, option);
   }

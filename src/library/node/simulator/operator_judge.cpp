@@ -266,7 +266,7 @@ void OperatorJudge::call(const Volume& volume, ClientRequest::Kind kind,
     if (reply && !isOver_) checkReply(process, *reply, history, observed);
     if (reply && !isOver_) checkRivals(process);
     if (!reply && reply.error().code == Error::Code::OtherCluster) {
-      if (reply.error().message.contains("serves no client")) checkYielding(process);
+      checkYielding(process, reply.error().message);
       noteRefusal(process);
     }
     if (kind == ClientRequest::Kind::Append && !isOver_) checkAppend(process, value, reply);
@@ -347,8 +347,9 @@ void OperatorJudge::checkRivals(Process& process) {
 }
 
 // A member that is alone may take any other for a second cluster, also a copy of itself.
-void OperatorJudge::checkYielding(const Process& process) {
-  const bool isAlone = process.volume.member.status().members.size() <= 1;
+void OperatorJudge::checkYielding(const Process& process, std::string_view why) {
+  if (!why.contains("serves no client")) return;  // the call has only missed its deadline
+  const bool isAlone = !why.contains("from a recovery or restore");
   const auto isCause = [&](const Process& it) {
     const bool mayBeRelated =
         it.cluster != process.cluster &&

@@ -122,7 +122,7 @@ class OperatorJudge {
   void checkReply(const Process& process, const std::string& reply, const History* before,
                   std::uint64_t observedBefore);
   void checkRivals(Process& process);
-  void checkYielding(const Process& process);
+  void checkYielding(const Process& process, std::string_view why);
   void noteRefusal(Process& process);
 
   // operator_exemptions.cpp

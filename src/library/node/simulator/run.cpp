@@ -204,15 +204,14 @@ class Run {
   // Without a majority of equal states, nobody serves until an operator acts. A copy that joins
   // one side afterwards decides nothing.
   void mendSplit(const std::vector<SimulatedMember*>& members) {
-    int lead = 0;  // of the sound voters over the flawed ones
-    int leadWithoutCopies = 0;
+    std::uint32_t voters = 0;
+    std::array<std::uint32_t, 2> confirmed = {};  // the sound voters, and the flawed ones
     for (const SimulatedMember* member : members | std::views::filter(isVoter)) {
-      const int side = member->contents.flaw == 0 ? 1 : -1;
-      lead += side;
+      ++voters;
       if (!member->folder.files().contains(fileName(FileKind::Unconfirmed)))
-        leadWithoutCopies += side;
+        ++confirmed.at(member->contents.flaw == 0 ? 0 : 1);
     }
-    if (lead != 0 && leadWithoutCopies != 0) return;
+    if (2 * std::ranges::max(confirmed) > voters) return;
     ++timeline_.counters["splits mended"];
     for (SimulatedMember* member : members) member->contents.flaw = 0;
   }
