@@ -190,6 +190,9 @@ class Recover(FolderTest):
         self.expect(run("recover", "--data", survivor.data, "--yes"), 0, f"1 at {old.peer}",
                     "member 2 is the only member")
         self.assertNotEqual(inspected(survivor.data)[1]["cluster"], before)
+        # It would admit nobody while the old cluster answers at a listed address.
+        flag = survivor.command.index("--cluster")
+        del survivor.command[flag:flag + 2]
         self.assertEqual(contents(survivor.start()), expected)
 
         shutil.rmtree(lost.data)  # the empty member founds the old cluster again

@@ -32,10 +32,10 @@ struct RequestHeader {
   DatabaseIndex database = 0;  // selected for the first command
   Millis deadline = never;     // in an entry with a later time, the request does nothing
   bool isDiskFull = false;     // the request's scripts run as if the memory were full
+  bool isTimeAhead = false;    // of the clocks, so an absolute deadline would come too early
   acl::UserId user = acl::defaultUserId;
   std::string address = {};  // the client's, for the audit log
   std::uint64_t client = 0;  // the id of a caching client, which tells its requests from equal ones
-  bool isTimeAhead = false;  // of the clocks, so an absolute deadline would come too early
 
   // The first version of the store that can apply it. That is also the number of its format.
   MachineVersion since() const;

@@ -140,8 +140,10 @@ bool RespSession::dependsOnUsers(const CommandSpec& command) const {
            (server_.defaultUser().isOff || (hasAdminPassword && server_.isCatchingUp()));
   }
   if (user()) return !command.has(CommandSpec::NoAuth);
-  const bool showsOtherClients =
-      runsInSession(&command) && (command.needs.categories.bits & categoryBit("admin")) != 0;
+  // What libraries send to set up or to discover shows nothing of other clients.
+  const bool showsOtherClients = runsInSession(&command) && !command.hasTrait(trait::setsUp) &&
+                                 !command.hasTrait(trait::atSentinelPort) &&
+                                 (command.needs.categories.bits & categoryBit("admin")) != 0;
   return command.hasTrait(trait::readsUsers) ||
          (showsOtherClients && !client.isAdmin && (hasAdminPassword || server_.isCatchingUp()));
 }
@@ -232,17 +234,16 @@ std::string RespSession::encodeHeader(bool sendsAddress) {
   if (sendsAddress && (user() || server_.version() >= firstVersionWithUsers))
     address_ = Address::Sent;
   const bool isAdmin = client.isAdmin && server_.version() >= firstVersionWithLogouts;
-  return beginRequest(
-      {.protocol = client.protocol,
-       .limits = server_.limits,
-       .isTransaction = transaction.has_value(),
-       .watches = transaction ? watches : std::vector<Watch>(),
-       .database = client.database,
-       .isDiskFull = setsDiskFullFlag(),
-       .user = user() ? userId() : acl::idOfDefault(logoutsAtLogin_, isAdmin),
-       .address = address_ == Address::Sent ? client.address : std::string(),
-       .client = server_.tracker.involves(client.id) ? client.id : 0,
-       .isTimeAhead = server_.isTimeAhead() && server_.version() >= firstVersionThatFollowsClocks});
+  return beginRequest({.protocol = client.protocol,
+                       .limits = server_.limits,
+                       .isTransaction = transaction.has_value(),
+                       .watches = transaction ? watches : std::vector<Watch>(),
+                       .database = client.database,
+                       .isDiskFull = setsDiskFullFlag(),
+                       .isTimeAhead = isTimeAhead,
+                       .user = user() ? userId() : acl::idOfDefault(logoutsAtLogin_, isAdmin),
+                       .address = address_ == Address::Sent ? client.address : std::string(),
+                       .client = server_.tracker.involves(client.id) ? client.id : 0});
 }
 
 // Call it for each command that needsAddress(), in a batch that has begun.

@@ -68,6 +68,8 @@ TEST_F(Logouts, AMemberThatCatchesUpAsksBeforeItAdmitsDefault) {
 TEST_F(Logouts, DefaultSeesOtherClientsOnlyAfterAReadIndex) {
   ServerContext replaying = {.adminPasswords = {"admin"}};
   RespSession guest(replaying, 201, "h:3");
+  EXPECT_EQ(begin(guest, "ROLE\nSENTINEL MASTERS").bytes, "");
+  out.clear();
   EXPECT_TRUE(begin(guest, "SLOWLOG GET").isReadOnly);
   EXPECT_EQ(out, "");
 }
