@@ -234,6 +234,8 @@ std::string RespSession::encodeHeader(bool sendsAddress) {
   if (sendsAddress && (user() || server_.version() >= firstVersionWithUsers))
     address_ = Address::Sent;
   const bool isAdmin = client.isAdmin && server_.version() >= firstVersionWithLogouts;
+  const bool isTimeAhead =
+      server_.isTimeAhead() && server_.version() >= firstVersionThatFollowsClocks;
   return beginRequest({.protocol = client.protocol,
                        .limits = server_.limits,
                        .isTransaction = transaction.has_value(),
