@@ -205,7 +205,7 @@ class WithoutALeader(ServerTest):
             operator, late, asker = member.client(), member.client(), member.client()
             late.send(encode("BLPOP", "jobs", 0))
             self.assertRegex("\n".join(rest_of(late)), "^-CLUSTERDOWN .*1 of 3 members answers")
-            self.assertEqual(operator.call("PING"), "PONG")
+            self.assertRegex(operator.call("PING"), "^-CLUSTERDOWN")
             self.assertIn("raft_leader:0", operator.call("INFO", "raft"))
             self.assertIn("s_down", fields(operator.call("SENTINEL", "MASTERS")[0])["flags"])
             self.assertIn("no leader", operator.call("RAFT", "STATUS"))
