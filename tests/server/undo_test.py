@@ -83,8 +83,9 @@ class Restore(TransferTest, VolumeTest):
         shutil.rmtree(first.data)
         self.expect(self.restore(first, "--retire-old-cluster"), 0)
         self.intend([first])
-        self.assertEqual(first.start().call("GET", "n"), "3")
-        logged(first, "counts as a copy")
+        logged(first.start(), "counts as a copy")
+        logged(first, "For a drill")
+        self.assertRegex(first.call("GET", "n"), "^-CLUSTERDOWN")
         self.assertEqual([each.call("INCR", "n") for each in others], [5, 6])
 
     def test_at_a_new_address_it_finds_the_old_hosts_of_its_list(self):

@@ -75,7 +75,12 @@ wal::Result<Duration> timeOfPoint(wal::Folder& folder, Index snapshot,
 Duration timeOfEntry(const Entry& entry) {
   if (entry.type != EntryType::Command) return {};
   const auto stamp = wire::valueOf<machine::StampedPayload>(entry.command.bytes());
-  return Duration(stamp ? static_cast<Duration::rep>(std::min(stamp->time, farthest)) : 0);
+  std::uint64_t time = stamp ? stamp->time : 0;
+  if (stamp && machine::holds<machine::AdvanceTime>(entry.command.bytes())) {
+    if (const auto payload = wire::valueOf<machine::Payload>(stamp->payload))
+      time = std::max(time, std::get<machine::AdvanceTime>(*payload).time);
+  }
+  return Duration(static_cast<Duration::rep>(std::min(time, farthest)));
 }
 
 wal::Result<std::vector<RestorePoint>> findRestorePoints(
