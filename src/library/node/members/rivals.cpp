@@ -78,9 +78,9 @@ std::string Rivals::whyYielding() const {
   if (predecessors_.empty()) return {};
   return std::format(
       "This cluster comes from a recovery or restore, and another cluster still serves at {}, so "
-      "this member serves no client. To replace that cluster, stop its members, let them join with "
-      "empty data directories, and restart this member if it still refuses. For a drill, neither "
-      "use nor list an address of that cluster.",
+      "this member serves no client. To replace that cluster, stop its members, restart this "
+      "cluster's, and let the others join with empty data directories. For a drill, neither use "
+      "nor list an address of that cluster.",
       *predecessors_.begin());
 }
 

@@ -137,8 +137,11 @@ int recoverWithWayBack(const RecoverFlags& flags, wal::Folder& folder, node::Sur
                        std::uint64_t keys) {
   const auto before = node::memberFileBytes(folder);
   const auto file = node::readRosterFile(folder).value_or(std::nullopt);
-  const bool isRepeated = file && file->marker == node::Marker::Recovery;
-  const auto wayBack = keepWayBack(flags.data, isRepeated);
+  if (file && file->marker == node::Marker::Recovery) {
+    return askAndRecover(flags, folder, std::move(survivor), keys,
+                         "An interrupted recovery has changed the files, so they are not kept.\n");
+  }
+  const auto wayBack = keepWayBack(flags.data);
   const std::string sentence =
       wayBack ? std::format(
                     "The present files stay, with the history, in {}.\n"
@@ -149,7 +152,7 @@ int recoverWithWayBack(const RecoverFlags& flags, wal::Folder& folder, node::Sur
                     "To keep them and the history, copy the directory first.\n",
                     wayBack.error().message);
   const int exitCode = askAndRecover(flags, folder, std::move(survivor), keys, sentence);
-  if (exitCode != exitSuccess && wayBack && !isRepeated && node::isUnchanged(folder, before)) {
+  if (exitCode != exitSuccess && wayBack && node::isUnchanged(folder, before)) {
     std::error_code ignored;  // it only takes a name
     std::filesystem::remove_all(*wayBack, ignored);
   }

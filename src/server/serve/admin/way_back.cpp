@@ -36,10 +36,9 @@ Result<> sync(const fs::path& directory) {
   return synced ? Result<>() : notDone(synced.error().message);
 }
 
-Result<fs::path> keep(const fs::path& data, bool isRepeated) {
+Result<fs::path> keep(const fs::path& data) {
   int number = 1;
   while (fs::exists(pathOf(data, number))) ++number;
-  if (isRepeated && number > 1) return pathOf(data, number - 1);
   const fs::path unfinished = unfinishedIn(data);
   linkFiles(data, unfinished);
   if (const Result<> synced = sync(unfinished); !synced) return std::unexpected(synced.error());
@@ -51,9 +50,9 @@ Result<fs::path> keep(const fs::path& data, bool isRepeated) {
 }  // namespace
 }  // namespace way_back
 
-Result<std::filesystem::path> keepWayBack(const std::filesystem::path& data, bool isRepeated) {
+Result<std::filesystem::path> keepWayBack(const std::filesystem::path& data) {
   try {
-    return way_back::keep(data, isRepeated);
+    return way_back::keep(data);
   } catch (const std::filesystem::filesystem_error& error) {
     std::error_code ignored;  // the next recovery tries again
     std::filesystem::remove_all(way_back::unfinishedIn(data), ignored);

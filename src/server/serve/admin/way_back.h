@@ -12,8 +12,7 @@ namespace raft::serve {
 
 constexpr std::string_view wayBackPrefix = "before-recovery-";
 
-// Returns the path of that directory. An interrupted recovery has already changed the files, so
-// its repetition keeps the last way back, if there is one.
-Result<std::filesystem::path> keepWayBack(const std::filesystem::path& data, bool isRepeated);
+// Returns the path of that directory.
+Result<std::filesystem::path> keepWayBack(const std::filesystem::path& data);
 
 }  // namespace raft::serve
