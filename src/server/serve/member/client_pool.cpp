@@ -26,8 +26,12 @@ ClientPool::ClientPool(Host& host, ClientConnection::Shared& shared, ServerStats
   shared_.done = std::bind_front(&ClientPool::remove, this);
   shared_.service.closed = [this](std::uint64_t id) { clients_.at(id).proceed(); };
   shared_.service.describe = [this](std::uint64_t id) { return clients_.at(id).describe(); };
+  // After the member's turn, which may have applied a request of the client that it has not yet
+  // answered. The messages of that request follow its reply.
   shared_.service.census.onReported = [this](std::uint64_t id) {
-    if (clients_.contains(id)) clients_.at(id).proceed();
+    host_.post([this, id] {
+      if (clients_.contains(id)) clients_.at(id).proceed();
+    });
   };
   redis::Statistics& statistics = shared_.service.statistics;
   statistics.slowLog.threshold = settings.slowLogThreshold;
