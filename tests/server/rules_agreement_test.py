@@ -172,6 +172,8 @@ class HeldVersion(ServerTest):
             script = "EVAL", "return redis.call(unpack(ARGV))", 0, *name.split("|"), 1, 1, 1
             self.assertEqual(*(each.call("ACL", "SETUSER", "u", f"-{name}") for each in servers))
             self.assertEqual(*(each.call(*script) for each in servers))
+            # The script may have set a deadline, which would pass at one server first.
+            self.assertEqual([each.call("FLUSHALL") for each in servers], ["OK", "OK"])
         for seed in range(DEFAULT_SEEDS):
             draw = random.Random(seed)
             rules = draw_rules(draw, sorted(rows), categories)
