@@ -13,10 +13,21 @@
 namespace raft::linear {
 
 const char* nameOf(Function function) {
-  static constexpr const char* names[] = {"read",    "write",   "compare-and-set", "append",
-                                          "delete",  "add",     "remove",          "acquire",
-                                          "release", "enqueue", "dequeue",         "transaction"};
-  return names[static_cast<int>(function)];
+  switch (function) {
+    case Function::Read: return "read";
+    case Function::Write: return "write";
+    case Function::CompareAndSet: return "compare-and-set";
+    case Function::Append: return "append";
+    case Function::Delete: return "delete";
+    case Function::Add: return "add";
+    case Function::Remove: return "remove";
+    case Function::Acquire: return "acquire";
+    case Function::Release: return "release";
+    case Function::Enqueue: return "enqueue";
+    case Function::Dequeue: return "dequeue";
+    case Function::Transact: break;
+  }
+  return "transaction";
 }
 
 namespace {

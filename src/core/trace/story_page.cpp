@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "raft/fields.h"
 #include "trace/story.h"
 
 namespace raft::trace {
@@ -46,6 +47,7 @@ std::string Page::lane(const Lane& lane, bool acting) const {
   // By Lane::Shown, for a server that acts, and for one that only continues.
   constexpr std::string_view signs[2][5] = {{" ", "○", "◐", "●", "✗"}, {" ", "F", "C", "L", "x"}};
   constexpr std::string_view lines[2][5] = {{" ", "│", "┆", "┃", " "}, {" ", "|", ":", "#", " "}};
+  static_assert(std::size(signs[0]) == enumeratorCount<Lane::Shown>);
   // Six of the 256 colours that are readable on dark and on light, for one term after another.
   constexpr auto codes = std::to_array<std::string_view>(
       {"38;5;245", "38;5;33", "38;5;166", "38;5;35", "38;5;170", "38;5;37", "38;5;136"});

@@ -21,7 +21,14 @@ std::vector<std::string> warningsOf(const Judgement& judgement) {
   return warnings;
 }
 
-constexpr const char* verdictTexts[] = {"linearizable", "not linearizable", "unknown"};
+const char* verdictText(linear::Verdict verdict) {
+  switch (verdict) {
+    case linear::Verdict::Linearizable: return "linearizable";
+    case linear::Verdict::NotLinearizable: return "not linearizable";
+    case linear::Verdict::Unknown: break;
+  }
+  return "unknown";
+}
 
 // JSON is written as text: a tree of a long history takes much memory, and even more to free it.
 std::string operationJson(const History& history, const Operation& operation) {
@@ -40,7 +47,7 @@ void appendKeyJson(std::string& out, const Judgement& judgement, std::uint32_t i
   out += '{';
   if (history.keyed)
     out += R"("key":)" + text::inQuotes(history.values.tell(part[0].key, 1000)) + ",";
-  out += R"("verdict":)" + text::inQuotes(verdictTexts[static_cast<int>(found.verdict)]);
+  out += R"("verdict":)" + text::inQuotes(verdictText(found.verdict));
   const bool explained = judgement.culprit && judgement.culprit->part == i;
   const linear::Explanation* const why = explained ? &judgement.culprit->why : nullptr;
   if (why) out += R"(,"culprit":)" + operationJson(history, part[why->culprit]);
@@ -243,8 +250,8 @@ std::string jsonOf(const Judgement& judgement, const std::string& name) {
   }
   std::string out = std::format(
       R"({{"file":{},"verdict":"{}","model":"{}","operations":{},"processes":{},"notes":[{}],)",
-      text::inQuotes(name), verdictTexts[static_cast<int>(verdict)], history.model->text,
-      history.operations.size(), history.processes.size(), text::joined(notes, ","));
+      text::inQuotes(name), verdictText(verdict), history.model->text, history.operations.size(),
+      history.processes.size(), text::joined(notes, ","));
   out += R"("keys":[)";
   for (std::uint32_t i = 0; i < judgement.parts.size(); ++i) {
     if (i > 0) out += ',';

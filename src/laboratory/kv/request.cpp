@@ -183,6 +183,7 @@ constexpr Form forms[] = {
     {"refused: its reply was discarded"},
     {"refused: too many requests without reply"},
 };
+static_assert(std::size(forms) == enumeratorCount<Reply::Status>);
 
 }  // namespace
 

@@ -3,6 +3,7 @@
 #include <variant>
 
 #include "measure/measured_run.h"
+#include "raft/fields.h"
 #include "scenario/in_order.h"
 #include "scenario/run/assertions.h"
 #include "scenario/run/run.h"
@@ -28,6 +29,7 @@ Attempt measureOne(const scenario::Scenario& scenario, std::uint64_t seed,
 
 std::string_view wordOf(Sample::Result result) {
   constexpr std::string_view words[] = {"ended", "never ended", "never began"};
+  static_assert(std::size(words) == enumeratorCount<Sample::Result>);
   return words[static_cast<std::size_t>(result)];
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "raft/fields.h"
+
 namespace raft::properties {
 
 namespace {
@@ -37,6 +39,7 @@ constexpr struct {
     {"Conformance", "Each step of a server is one that Ongaro's TLA+ specification allows."},
     {"OwnProperty", "A property of your own."},
 };
+static_assert(std::size(words) == enumeratorCount<Property>);
 
 }  // namespace
 

@@ -5,6 +5,7 @@
 #include <format>
 #include <set>
 
+#include "raft/fields.h"
 #include "text/text.h"
 
 namespace raft::torment {
@@ -13,7 +14,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // By shape: bytes, keys and calls.
-constexpr std::array<std::uint64_t, 3> fullSizes = {8'000'000, 240'000, 10'000};
+constexpr auto fullSizes = std::to_array<std::uint64_t>({8'000'000, 240'000, 10'000});
 constexpr std::uint64_t keysPerDeletion = 10'000;
 constexpr std::size_t listsPerTransaction = 20;
 constexpr Duration largeReplyTimeout = 10s;
@@ -39,6 +40,7 @@ LargeCommand::LargeCommand(const Testbed& testbed, RunState& run, std::uint64_t 
 
 // Many keys cost far more than the rest, at each restart too. So they begin smaller still.
 std::uint64_t LargeCommand::size() const {
+  static_assert(std::size(fullSizes) == enumeratorCount<Shape>);
   const std::uint64_t part = fullSizes.at(static_cast<std::size_t>(shape_)) / 4 * quarters_;
   return shape_ == Shape::Keys ? part / 4 * quarters_ : part;
 }

@@ -4,6 +4,7 @@
 #include <fstream>
 #include <utility>
 
+#include "raft/fields.h"
 #include "serve/flags/subcommand.h"
 
 namespace raft::torment {
@@ -35,6 +36,8 @@ std::shared_ptr<ObjectPool::Object> ObjectPool::makeObject(Workload workload) {
   using enum linear::ObjectKind;
   constexpr std::array prefixes = {"register:", "counter:", "group:", expiringPrefix};
   constexpr std::array kinds = {Register, Counter, Registers, Register};
+  static_assert(workloadCount == enumeratorCount<Workload> && prefixes.size() == workloadCount &&
+                kinds.size() == workloadCount);
   const auto row = static_cast<std::size_t>(workload);
   const std::string name = prefixes.at(row) + std::to_string(++objectCount_);
   std::vector<std::string> keys = {name};

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "raft/fields.h"
 #include "text/text.h"
 
 namespace raft::torment {
@@ -15,6 +16,7 @@ constexpr std::array faultNames = {"kill",      "pause",     "partition", "one-w
                                    "reset",     "members",   "transfer",  "bit-flip", "clock",
                                    "power-cut", "full-disk", "slow-link", "large",    "wipe",
                                    "spare",     "all-full"};
+static_assert(std::size(faultNames) == enumeratorCount<FaultKind>);
 
 struct FaultVariant {
   FaultLane lane;

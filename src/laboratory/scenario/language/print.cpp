@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "raft/fields.h"
 #include "scenario/language/form.h"
 #include "scenario/language/vocabulary.h"
 
@@ -118,6 +119,25 @@ std::string textOf(const std::vector<Target>& targets, const ServerNames& names)
   for (const Target& each : targets) words.push_back(textOf(each, names));
   return andList(words);
 }
+
+namespace {
+
+// Whether rowFor() finds each meaning, from the `first` on.
+consteval bool namesAll(const auto& rows, std::uint32_t first = 0) {
+  using Meaning = decltype(rows[0].means);
+  for (std::uint32_t each = first; each < enumeratorCount<Meaning>; ++each) {
+    const auto means = [&](const auto& row) { return row.means == static_cast<Meaning>(each); };
+    if (std::ranges::none_of(rows, means)) return false;
+  }
+  return true;
+}
+static_assert(namesAll(vocabulary::targets, std::to_underlying(Target::Kind::Leader)));
+static_assert(namesAll(vocabulary::roles) && namesAll(vocabulary::states));
+static_assert(namesAll(vocabulary::standings) && namesAll(vocabulary::events));
+static_assert(namesAll(vocabulary::requestKinds));
+static_assert(namesAll(vocabulary::requests));
+
+}  // namespace
 
 std::string textOf(const Target& target, const ServerNames& names) {
   if (target.kind == Target::Kind::Server) return names[target.server.value - 1];

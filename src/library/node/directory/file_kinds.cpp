@@ -1,8 +1,11 @@
 #include "node/directory/file_kinds.h"
 
+#include <algorithm>
 #include <array>
+#include <ranges>
 #include <utility>
 
+#include "raft/fields.h"
 #include "wal/format.h"
 
 namespace raft::node {
@@ -91,6 +94,11 @@ bool fits(const FileRules& rules, std::string_view name) {
 
 }  // namespace
 }  // namespace file_table
+
+static_assert(std::ranges::equal(file_table::rows, std::views::iota(0U, enumeratorCount<FileKind>),
+                                 {}, [](const FileRules& row) -> unsigned {
+                                   return std::to_underlying(row.kind);
+                                 }));
 
 std::span<const FileRules> fileTable() { return file_table::rows; }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "node/words.h"
+#include "raft/fields.h"
 #include "raft/wire.h"
 #include "wal/member_file.h"
 #include "wal/segment.h"
@@ -17,7 +18,8 @@ namespace raft::node {
 namespace {
 
 // In the order of Marker.
-constexpr std::array<std::string_view, 4> markers = {"", "RECOVERY", "RESTORE", "STALE"};
+constexpr auto markers = std::to_array<std::string_view>({"", "RECOVERY", "RESTORE", "STALE"});
+static_assert(std::size(markers) == enumeratorCount<Marker>);
 
 std::unexpected<wal::Error> damagedFolder(const wal::Folder& folder, std::string_view what) {
   return std::unexpected(

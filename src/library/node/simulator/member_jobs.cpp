@@ -2,13 +2,15 @@
 #include <utility>
 
 #include "node/simulator/member.h"
+#include "raft/fields.h"
 
 namespace raft::node::simulator {
 
 namespace {
 
-constexpr std::array<std::string_view, 3> crashesOnWorker{
-    "crashes in a job of the log", "crashes in a job of the machine", "crashes in a transfer"};
+constexpr auto crashesOnWorker = std::to_array<std::string_view>(
+    {"crashes in a job of the log", "crashes in a job of the machine", "crashes in a transfer"});
+static_assert(std::size(crashesOnWorker) == enumeratorCount<Worker>);
 
 }  // namespace
 

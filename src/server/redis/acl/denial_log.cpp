@@ -5,12 +5,14 @@
 #include <utility>
 #include <vector>
 
+#include "raft/fields.h"
 #include "redis/commands/doubles.h"
 
 namespace raft::redis::acl {
 
 DeniedAttempt attemptOf(const Denial& denial, std::string_view context) {
   constexpr std::array reasons = {"command", "key", "channel", "database", "command"};
+  static_assert(std::size(reasons) == enumeratorCount<Denial::Reason>);
   return {reasons.at(std::to_underlying(denial.reason)), context,
           std::string(denial.object.substr(0, maxLoggedNameBytes))};
 }

@@ -10,6 +10,7 @@
 #include <openssl/crypto.h>
 #include <openssl/sha.h>
 
+#include "raft/fields.h"
 #include "redis/acl/catalog.h"
 
 namespace raft::redis::acl {
@@ -234,6 +235,7 @@ RuleWords patternWords(const std::vector<Pattern>& patterns, char sign) {
   words.reserve(patterns.size());
   for (const Pattern& pattern : patterns) {
     constexpr std::array prefixes = {"", "%R", "%W", ""};
+    static_assert(std::size(prefixes) == enumeratorCount<Access>);
     words.push_back(std::string(prefixes.at(std::to_underlying(pattern.access))) + sign +
                     pattern.text);
   }

@@ -10,6 +10,7 @@
 #include <xxhash.h>
 
 #include "raft/assert.h"
+#include "raft/fields.h"
 #include "raft/random.h"
 #include "redis/keyspace/hash_fields.h"
 #include "redis/limits.h"
@@ -24,6 +25,7 @@ std::uint64_t paddingAfterKey(std::uint64_t size) { return (0 - size) % alignof(
 
 std::string_view nameOf(ValueType type) {
   constexpr std::array names = {"string", "list", "hash", "set", "zset", "stream"};
+  static_assert(std::size(names) == enumeratorCount<ValueType>);
   return names.at(std::to_underlying(type));
 }
 

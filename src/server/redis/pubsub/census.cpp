@@ -4,6 +4,7 @@
 #include <ranges>
 #include <utility>
 
+#include "raft/fields.h"
 #include "redis/request.h"
 
 namespace raft::redis::pubsub {
@@ -15,7 +16,9 @@ constexpr char clientLetter = 'n';
 std::string keyOfLost(std::uint32_t member) { return 'l' + std::to_string(member); }
 
 char letterOf(Kind kind) {
-  return std::array{channelLetter, patternLetter, shardChannelLetter}.at(std::to_underlying(kind));
+  constexpr std::array letters = {channelLetter, patternLetter, shardChannelLetter};
+  static_assert(std::size(letters) == enumeratorCount<Kind>);
+  return letters.at(std::to_underlying(kind));
 }
 
 auto keysWith(char letter, const auto& table) {

@@ -4,6 +4,7 @@
 #include <array>
 #include <ranges>
 
+#include "raft/fields.h"
 #include "redis/commands/collections.h"
 #include "redis/commands/glob.h"
 #include "redis/commands/groups.h"
@@ -49,6 +50,7 @@ void publish(const WriteCall& call) {
 void confirm(Kind kind, const char* verb, std::optional<std::string_view> name,
              const Subscriber& subscriber, Reply& reply) {
   constexpr std::array letters = {"", "p", "s"};
+  static_assert(std::size(letters) == enumeratorCount<Kind>);
   const std::size_t sharded = subscriber.names(Kind::ShardChannel).size();
   reply.push(3);
   reply.bulk(std::string(letters.at(std::to_underlying(kind))) + verb);

@@ -3,6 +3,7 @@
 #include <array>
 #include <vector>
 
+#include "raft/fields.h"
 #include "redis/commands/groups.h"
 #include "redis/session.h"
 
@@ -15,6 +16,7 @@ using enum Options::Mode;
 
 // By Options::Mode.
 constexpr auto modeNames = std::to_array<std::string_view>({"", "optin", "optout", "bcast"});
+static_assert(std::size(modeNames) == enumeratorCount<Options::Mode>);
 
 // Each of these returns the error reply, or an empty string.
 

@@ -10,6 +10,7 @@
 #include "node/offline/rescue.h"
 #include "node/offline/salvage.h"
 #include "node/state/snapshot_stream.h"
+#include "raft/fields.h"
 #include "runtime/backup_path.h"
 #include "runtime/posix_folder.h"
 #include "runtime/threads.h"
@@ -128,6 +129,7 @@ std::pair<Index, Index> entriesOf(const SurveyedFile& file, const node::Inspecti
 void listFiles(InspectionReport& out, const node::Inspection& found) {
   const std::vector<SurveyedFile>& files = found.survey.files;
   constexpr std::array kinds = {"member", "segment", "snapshot", "unfinished", "other", "reserve"};
+  static_assert(std::size(kinds) == enumeratorCount<SurveyedFile::Kind>);
   std::size_t width = 0;
   for (const SurveyedFile& file : files) width = std::max(width, file.name.size());
   out.lines += std::format("\n{:{}}  {:>10}  contents\n", "file", width, "size");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "raft/fields.h"
 #include "redis/commands/rejection.h"
 #include "redis/request.h"
 #include "serve/limits.h"
@@ -80,6 +81,7 @@ bool WriteGate::awaitsRoom(const Waiting& first) const {
 std::uint64_t WriteGate::roomFor(redis::WritePriority priority) const {
   if (whyNoRoom_.empty()) return UINT64_MAX;
   const Status status = member_.status();
+  static_assert(keptRoomBytes.size() == enumeratorCount<redis::WritePriority>);
   const std::uint64_t kept = std::min(status.logRoom, keptRoomBytes[std::to_underlying(priority)]);
   return std::min((status.logRoom - kept) / (status.members.size() + 1), maxWriteBytesOnFullDisks);
 }
