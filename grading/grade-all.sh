@@ -1,6 +1,6 @@
 #!/bin/sh
 # Grades each directory or file in submissions/, and prints a table as CSV (docs/teaching.md).
-# usage: sh grade-all.sh [FLAGS OF raftlab grade]
+# usage: sh grade-all.sh [--no-sandbox] [FLAGS OF raftlab grade]
 
 fail() {
   echo "grade-all.sh: $1" >&2
@@ -22,7 +22,7 @@ mains_of() {
   programs_in "$1" my_raft.sh
   [ ! -f "$only" ] || grep -l raftlab "$only"
   for skeleton in my_raft.js my_raft.cpp my_raft.go MyRaft.java; do programs_in "$1" $skeleton; done
-  if grep -rqs --include='*.go' '^func Make(' "$1/"; then echo "$1/."; fi
+  if grep -rqs --include='*.go' -e '^func Make(' -e '^func StartKVServer(' "$1/"; then echo "$1/."; fi
   printf '%s\n' "$only"
 }
 
@@ -42,35 +42,51 @@ copy_submission() {
   case $main in */my_raft.py) ;; *.py) cp -P "$main" "$2/my_raft.py" ;; esac
 }
 
-# Moves the files that the flags name from $copy to $results.
-keep_outputs() {
+remove_old_results() {
+  rm -f "$results"/failure.*
   previous=
   for word; do
     case $previous in --html | --junit | --gradescope) word=$previous=$word ;; esac
-    case $word in --html=* | --junit=* | --gradescope=*)
-      file=${word#*=}
-      rm -f "$results/${file##*/}"
-      [ ! -f "$copy/$file" ] || mv "$copy/$file" "$results"
-      ;;
-    esac
+    case $word in --html=* | --junit=* | --gradescope=*) rm -f "$results/${word#*=}" ;; esac
     previous=$word
   done
 }
 
-# Grades $copy into $report.new. The grader refuses a flag by exit code 2 without a report.
+run_grader() {
+  if [ -n "$sandbox" ]; then exec raftlab grade "$sandbox" "$@"; fi
+  exec env -i PATH="$PATH" HOME="${HOME:-}" TMPDIR="${TMPDIR:-}" LANG=C.UTF-8 raftlab grade "$@"
+}
+
+# Grades $copy. The results go to $new, where no file or link is the student's. The grader refuses a
+# flag, or to go on without a sandbox, by exit code 2 without a report.
 grade() {
   chmod -R u+w,go=rX "$copy"
-  rm -f "$copy/failure.yaml" "$copy/failure.txt"
-  (cd "$copy" && raftlab grade --fair --keep-going --json "$@" -- .) >"$report.new"
-  if [ $? -eq 2 ] && [ ! -s "$report.new" ]; then
-    rm -rf "$copy" "$report.new"
-    fail "the grader refused its flags; the earlier results are kept"
+  ln -s "$copy" "$new/submission"
+  (cd "$new" && run_grader --fair --keep-going --json "$@" -- ./submission >report.json)
+  if [ $? -eq 2 ] && [ ! -s "$new/report.json" ]; then
+    rm -rf "$copy" "$new"
+    fail "the grader has refused, see above; the earlier results are kept"
   fi
+  rm "$new/submission"
 }
 
 [ -d submissions ] || fail "there is no directory 'submissions' here; put the students' work in one"
 for tool in raftlab jq; do
   command -v $tool >/dev/null || fail "$tool is not in PATH; install it"
+done
+
+# The grader runs in another directory.
+sandbox=--sandbox
+previous=
+for word; do
+  shift
+  case $previous:$word in
+    *:--no-sandbox) sandbox= && continue ;;
+    --skeleton:[!/]*) word=$PWD/$word ;;
+    *:--skeleton=[!/]*) word=--skeleton=$PWD/${word#*=} ;;
+  esac
+  previous=$word
+  set -- "$@" "$word"
 done
 
 echo 'name,verdict,level,points,of,rule'
@@ -82,27 +98,22 @@ for submission in submissions/*; do
   esac
   name=${submission#submissions/}
   results=results/$name
-  mkdir -p "$results" && copy=$(mktemp -d) || exit
+  mkdir -p "$results" && copy=$(mktemp -d) && new=$(mktemp -d results/.new.XXXXXX) || exit
   report=$results/report.json
   if copy_submission "$submission" "$copy"; then
     grade "$@"
   else
     echo "grade-all.sh: $submission: expected a program as in docs/teaching.md" >&2
-    echo '{"verdict":"no program found","points":0}' >"$report.new"
+    echo '{"verdict":"no program found","points":0}' >"$new/report.json"
   fi
-  rm -f "$results"/failure.*
-  keep_outputs "$@"
-  mv "$report.new" "$report"
-  mv "$copy"/failure.* "$results" 2>/dev/null
-  rm -rf "$copy"
+  remove_old_results "$@"
+  mv "$new"/* "$results"
+  rm -rf "$copy" "$new"
   [ -s "$report" ] || echo '{"verdict":"no result","points":0}' >"$report"
   case $name in
     *.py) name=${name%.*} ;;
     *.js | *.cpp | *.go | *.java) [ -d "$submission" ] || name=${name%.*} ;;
   esac
-  # Optional parts are extra credit, so that announcing one never lowers a student's percentage.
-  jq -r --arg name "$name" '
-    ([.tests[]? | select(.part == "challenge" or .part == "paper")] | length) as $required
-    | [$name, .verdict, .level, .points, if $required > 0 then $required else .maxPoints end,
-       .failure.rule] | @csv' "$report"
+  jq -r --arg name "$name" \
+    '[$name, .verdict, .level, .points, .requiredPoints, .failure.rule] | @csv' "$report"
 done

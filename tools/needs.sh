@@ -43,6 +43,7 @@ dev   golang-go           go                       Go 1.19
 dev   golang-etcd-server-dev /usr/share/gocode/src/go.etcd.io/etcd/raft the sources of etcd 3.4
 dev   default-jdk-headless javac                   JDK 17
 dev   libgoogle-gson-java /usr/share/java/gson.jar Gson 2.10
+dev   bubblewrap          bwrap                    bubblewrap 0.5
 dev   jq                  jq                       jq
 dev   python3-pysyncobj   module:pysyncobj         the Python module pysyncobj 0.3.11
 arm64,clang,quick clang-22 clang-22                 clang 22

@@ -1,5 +1,8 @@
 #!/bin/sh
-# Builds the lab in the directory $1 into ./program, for `raftlab grade DIRECTORY`.
+# usage: build.sh [LAB SKELETON MODE]
+# Builds the lab into ./program, for `raftlab grade DIRECTORY`, and writes what it has found out to
+# ./.remarks. SKELETON is a directory or empty, and MODE is `fair` or empty. Without arguments, it
+# only compiles what all labs need into Go's cache.
 set -e
 export GOTOOLCHAIN=local GOWORK=off GO111MODULE=on CGO_ENABLED=0
 export GOFLAGS='-trimpath -buildvcs=false -modcacherw'
@@ -16,12 +19,24 @@ case $version in
     ;;
 esac
 
-(cd "$adapter" && go build -o "$work/prepare" ./prepare)
-./prepare "$1" "$adapter/lab" "$(go env GOROOT)"
-cd module
-go build -mod=mod -overlay ../overlay.json -ldflags=-w -o ../program ./raftlab/main
-cd ..
-# A bug may end the probe early. The tests then name it.
-limit=$(command -v timeout) || true
-${limit:+"$limit" 60} ./program probe >/dev/null 2>&1 || true
-./program describe
+go build -C "$adapter" -o "$work/prepare" ./prepare
+root=$(go env GOROOT)
+if [ $# = 0 ]; then
+  ./prepare "$root"
+  exec go build -C "$adapter" -overlay "$work/overlay.json" ./lab container/heap container/list \
+    log/slog math/big math/rand/v2 runtime/pprof
+fi
+
+# build_with LAB SKELETON raft|service
+build_with() {
+  rm -rf module merged && ./prepare "$root" "$adapter/lab" "$@" &&
+    go build -C module -mod=mod -overlay "$work/overlay.json" -ldflags=-w -o ../program ./raftlab/main
+}
+
+# A key-value lab that does not build fails its own tests, and leaves those of Raft alone.
+if build_with "$1" "$2" service 2>service-errors; then
+  rm service-errors
+else
+  build_with "$1" "$2" raft
+fi
+./program probe "$3" >.remarks

@@ -83,8 +83,6 @@ class Page(InAFolder):
         commands, _ = manual.commands(TEACHING[heading])
         self.assertTrue(commands)
         for command in commands:
-            if os.geteuid() != 0:
-                command.text = command.text.replace(" --user nobody", "")
             self.assertEqual(manual.run(command, self.folder), "")
 
     @unittest.skipUnless(shutil.which("jq"), "jq is not installed")

@@ -1,9 +1,11 @@
-"""Writes programs/mit/raft.go in the layout of a year, with stand-ins for the given code."""
+"""Writes programs/mit/ in the layout of a year, with stand-ins for the given code."""
 import re
 
 from autograder.support import ROOT
 
-RAFT = (ROOT / "tests/autograder/programs/mit/raft.go").read_text("utf-8")
+RAFT, SERVICE, APPENDS, VERSIONS = (
+    (ROOT / f"tests/autograder/programs/mit/{name}.go").read_text("utf-8")
+    for name in ("raft", "service", "appends", "versions"))
 LABRPC = """package labrpc
 type ClientEnd struct{ name string }
 func (end *ClientEnd) Call(method string, args, reply any) bool { return false }
@@ -12,6 +14,7 @@ PERSISTER = """
 type Persister struct{ state, snapshot []byte }
 func (p *Persister) Save(state, snapshot []byte) { p.state, p.snapshot = state, snapshot }
 func (p *Persister) ReadRaftState() []byte { return p.state }
+func (p *Persister) RaftStateSize() int { return len(p.state) }
 func (p *Persister) ReadSnapshot() []byte { return p.snapshot }
 """
 MESSAGE = """
@@ -27,7 +30,45 @@ TESTER = """package tester
 import "example.invalid/charts"
 type Config struct{ chart charts.Chart }
 func Annotate(text string) { charts.Add(text) }
+type Tgid int
+type Clnt struct{}
+func (clnt *Clnt) Call(server, method string, args, reply any) bool { return false }
 """
+KVTEST = """package kvtest
+import ("6.5840/kvsrv1/rpc"; "example.invalid/checker")
+type Test struct{ model checker.Model }
+type IKVClerk interface {
+    Get(string) (string, rpc.Tversion, rpc.Err)
+    Put(string, string, rpc.Tversion) rpc.Err
+}
+"""
+PERSISTER_OF_2016 = """package raft
+type Persister struct{ state []byte }
+func (p *Persister) SaveRaftState(state []byte) { p.state = state }
+func (p *Persister) ReadRaftState() []byte { return p.state }
+type ApplyMsg struct { Index int; Command interface{}; UseSnapshot bool; Snapshot []byte }
+"""
+
+
+def files_of_2016(raft):
+    """Each package is a module, and the Raft has no snapshots."""
+    raft = edited("6.5840/", "", "persister.ReadSnapshot()", "nil", ") Snapshot(", ") unused(",
+                  "Save(state.Bytes(), rf.snapshot)", "SaveRaftState(state.Bytes())",
+                  "message.SnapshotValid, message.SnapshotIndex,",
+                  "message.UseSnapshot, message.Index,",
+                  "message.CommandValid, message.CommandIndex = true,", "message.Index =",
+                  text=raft)
+    return {"labrpc/labrpc.go": LABRPC, "labrpc/go.mod": "module labrpc\ngo 1.21\n",
+            "raft/raft.go": raft, "raft/persister.go": PERSISTER_OF_2016,
+            "raft/go.mod": "module raft\ngo 1.21\nrequire labrpc v0.0.0\n"
+                           "replace labrpc => ../labrpc\n"}
+
+
+def service_files_of(year, service, clerk):
+    if year < 2025:
+        return {"kvraft/server.go": service, "kvraft/client.go": clerk}
+    return {"kvraft1/server.go": service, "kvraft1/client.go": clerk, "kvtest1/kvtest.go": KVTEST,
+            "kvsrv1/rpc/rpc.go": "package rpc\ntype Err string\ntype Tversion uint64\n"}
 
 
 def files_of(year, raft):
@@ -40,6 +81,8 @@ def files_of(year, raft):
             "raftapi/api.go": "package raftapi\ntype Raft any" + MESSAGE}
     raft = re.sub(r'.*(Annotate|"6.5840/(raftapi|tester1)").*|raftapi\.|tester\.', "",
                   raft.replace("raftapi.Raft", "*Raft"))
+    if year == 2016:
+        return files_of_2016(raft)
     files |= {"raft/raft.go": raft, "raft/persister.go": "package raft" + PERSISTER + MESSAGE}
     if year >= 2021:
         return files
@@ -48,21 +91,37 @@ def files_of(year, raft):
             for name, text in files.items()}
 
 
-def edited(*pairs):
-    """The Raft with each first text replaced by the second."""
-    raft = RAFT
+def edited(*pairs, text=RAFT):
+    """The text with each first of a pair replaced by the second."""
     for old, new in zip(pairs[::2], pairs[1::2], strict=True):
-        assert old in raft, old
-        raft = raft.replace(old, new)
-    return raft
+        assert old in text, old
+        text = text.replace(old, new)
+    return text
 
 
-def write_lab(folder, raft=RAFT, year=2025):
-    for name, text in files_of(year, raft).items():
-        file = folder / "src" / name
-        file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_text(text, "utf-8")
+def write_files(folder, files):
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text, "utf-8")
     return folder
+
+
+def write_lab(folder, raft=RAFT, year=2025, service=None):
+    """`service` has the edits of a key-value lab. Without it, there is none."""
+    files = files_of(year, raft)
+    if service is not None:
+        both = edited(*service, text=f"{SERVICE}\0{APPENDS if year < 2025 else VERSIONS}")
+        files |= service_files_of(year, *both.split("\0"))
+    write_files(folder / "src", files)
+    return folder
+
+
+def unreadable(raft):
+    """The same Raft, with its fields deeper than the probe looks."""
+    layers = "".join(f"type layer{depth} struct{{ layer{depth + 1} }}; " for depth in range(5))
+    return edited("\n\tterm, votedFor int\n", f"layer0 }}; {layers}type layer5 struct {{\n"
+                  "\tterm, votedFor int\n", ', role: "follower", votedFor: -1}',
+                  '}; rf.role, rf.votedFor = "follower", -1', text=raft)
 
 
 def line_of(text):
@@ -93,5 +152,40 @@ MISTAKES = {
                                   "if entry.Index > rf.log[0].Index"),
     "figure 8": ("figure-8", "own term", " && rf.from(index)[0].Term == rf.term", ""),
     "snapshot lost in a restart": ("snapshot-restart", "snapshot",
-                                   "persister.ReadSnapshot()", "nil"),
+                                   "rf.log, rf.snapshot, rf.committed = []Entry{{}}, "
+                                   "persister.ReadSnapshot(),",
+                                   "rf.log, rf.committed = []Entry{{}},"),
+    "silent after a second win": ("stable-leader", "heard nothing", "commitIndex int",
+                                  "commitIndex, wins int", 'rf.role = "leader"',
+                                  'rf.role, rf.wins = "leader", rf.wins+1',
+                                  'isDue && rf.role == "leader" {\n\t\t\trf.replicateToAll()',
+                                  'isDue && rf.role == "leader" {\n'
+                                  'if rf.wins < 2 { rf.replicateToAll() }'),
+    "half is a majority": ("minority", "2 of 4", "2*votes > len", "2*votes >= len"),
+}
+
+# By name: the year, the test that finds it, the words of its report, and its edits.
+SERVICE_MISTAKES = {
+    "read at the leader": (
+        2024, "kv-deposed", "a stale read", "applied := make(",
+        'if _, leads := kv.rf.GetState(); leads && op.Method == "Get" {\n'
+        "*reply = kv.read(op.Key); return }; applied := make("),
+    "no table": (2024, "kv-retry", "was applied twice", "case isRetry:", "case isRetry && false:"),
+    "any entry at the index": (2024, "kv-deposed", "a reply for another's entry",
+                               "done.op == *op", "true"),
+    "snapshot without the table": (2024, "kv-restore", "A snapshot without the table of clients",
+                                   "&kv.values, &kv.latest}", "&kv.values}"),
+    "reply before the commit": (
+        2024, "kv-deposed", "without waiting for a commit", "\tselect {",
+        'if op.Method != "Get" { reply.IsDone = true; return }; select {'),
+    "stored snapshot unread": (2024, "kv-restore", "had been given a snapshot",
+                               "kv.restore(kv.persister.ReadSnapshot())", ""),
+    "installed snapshot unread": (2024, "kv-install", "had been given a snapshot",
+                                  "kv.restore(each.Snapshot)", ""),
+    "one id for all clerks": (2024, "kv-calls", "That write is lost",
+                              "id: time.Now().UnixNano()", "id: 1"),
+    "retry without a reply": (2024, "kv-retry", "did not return", "result := kv.apply(op)",
+                              'isOld := op.Method != "Get" && op.Number <= kv.latest[op.Clerk]\n'
+                              "result := kv.apply(op); result.IsDone = !isOld"),
+    "no ErrMaybe": (2025, "kv-retry", "returns ErrMaybe", "tries > 1", "tries < 0"),
 }

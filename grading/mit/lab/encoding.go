@@ -3,7 +3,6 @@ package lab
 import (
 	"bytes"
 	"encoding/gob"
-	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
@@ -13,17 +12,87 @@ import (
 // as nil.
 func encode(value any) []byte {
 	checkExported(reflect.ValueOf(value), 8)
-	var buffer bytes.Buffer
-	if err := gob.NewEncoder(&buffer).Encode(value); err != nil {
+	encoder, isKept := encoders[reflect.TypeOf(value)]
+	if !isKept {
+		encoder.output = &bytes.Buffer{}
+		encoder.Encoder = gob.NewEncoder(encoder.output)
+	}
+	if err := encoder.Encode(value); err != nil {
 		abort("cannot send a %T: %v", value, err)
 	}
-	return buffer.Bytes()
+	encoded := bytes.Clone(encoder.output.Bytes())
+	delete(encoders, reflect.TypeOf(value))
+	if start := startOfValue(encoded); start > 0 {
+		encoder.output.Truncate(start)
+		encoders[reflect.TypeOf(value)] = encoder
+	}
+	return encoded
 }
 
+// A new encoder or decoder costs more than the rest of a step. So one is kept for each type, and
+// handles only the values of later messages that describe their types alike.
+type keptEncoder struct {
+	*gob.Encoder
+	output *bytes.Buffer // begins with the descriptions
+}
+
+type decoderKey struct {
+	into        reflect.Type
+	description string
+}
+
+type keptDecoder struct {
+	*gob.Decoder
+	input *bytes.Reader
+}
+
+var (
+	encoders = map[reflect.Type]keptEncoder{}
+	decoders = map[decoderKey]keptDecoder{}
+)
+
 func decode(encoded []byte, into any) {
-	if err := gob.NewDecoder(bytes.NewReader(encoded)).Decode(into); err != nil {
+	start := startOfValue(encoded)
+	key := decoderKey{reflect.TypeOf(into), string(encoded[:start])}
+	decoder, isKept := decoders[key]
+	if isKept {
+		decoder.input.Reset(encoded[start:])
+	} else {
+		decoder.input = bytes.NewReader(encoded)
+		decoder.Decoder = gob.NewDecoder(decoder.input)
+	}
+	if err := decoder.Decode(into); err != nil {
 		abort("cannot read an RPC into a %T: %v; use the types of its handler", into, err)
 	}
+	if start > 0 {
+		decoders[key] = decoder
+	}
+}
+
+// startOfValue returns where the last block begins, if all before it describe types. Otherwise 0:
+// the value describes a type within itself, as for a struct in an interface.
+func startOfValue(encoded []byte) int {
+	for rest := encoded; ; {
+		length, block := gobNumber(rest)
+		if id, _ := gobNumber(block); id%2 == 0 { // the sign is the last bit
+			if length < len(block) {
+				return 0
+			}
+			return len(encoded) - len(rest)
+		}
+		rest = block[length:]
+	}
+}
+
+func gobNumber(encoded []byte) (number int, rest []byte) {
+	if encoded[0] < 0x80 {
+		return int(encoded[0]), encoded[1:]
+	}
+	end := 1 - int(int8(encoded[0]))
+	for _, each := range encoded[1:end] {
+		number = number<<8 | int(each)
+	}
+	return number, encoded[end:]
 }
 
 // Perhaps only its sender needs a lower-case field, so it fails nothing.
@@ -64,28 +133,4 @@ func checkExported(value reflect.Value, depth int) {
 
 func encodesItself(kind reflect.Type) bool {
 	return reflect.PointerTo(kind).Implements(reflect.TypeFor[gob.GobEncoder]())
-}
-
-// A packet is a request or a reply.
-type packet struct {
-	Method  string `json:"method"`
-	ID      int64  `json:"id"`
-	IsReply bool   `json:"isReply"`
-	Gob     []byte `json:"gob"`
-}
-
-// bodyOf puts the value's fields before the packet, so that stories can show them.
-func bodyOf(sent packet, value any) json.RawMessage {
-	sent.Gob = encode(value)
-	body := []byte(`{"type":"` + sent.Method)
-	if sent.IsReply {
-		body = append(body, "Reply"...)
-	}
-	body = append(body, `",`...)
-	if fields, _ := json.Marshal(value); bytes.HasPrefix(fields, []byte(`{"`)) {
-		body = append(append(body, fields[1:len(fields)-1]...), ',')
-	}
-	rest, err := json.Marshal(object{"_rpc": sent})
-	check(err)
-	return append(body, rest[1:]...)
 }

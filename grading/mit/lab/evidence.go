@@ -1,144 +1,149 @@
 package lab
 
 import (
+	"maps"
 	"reflect"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 )
 
 const commandPrefix = "probe="
 
 type entry struct {
-	term    int
-	command string // empty unless the probe has proposed it
+	Term    int
+	Command string
 }
 
 // The truth is what a correct server has at some moment of the probe.
 type truth struct {
-	me, term            int
-	role                string // empty: any
-	log                 []entry
-	committed, snapshot int
+	Me                  int
+	Role                string // "candidate", "deposed", or empty for any other
+	Log                 []entry
+	Committed, Snapshot int
 }
 
-// An observation has a server's fields at such a moment, by their names.
+// An observation has a server's fields at such a moment.
 type observation struct {
 	truth
-	texts map[string]string
-	logs  map[string][]entry
+	reading
+	Lists map[string][]reading // by their names
+	Steps map[string][]int     // of the Raft's fields and of its entries', by their names
 }
 
-// Evidence decides which fields the grader reads. A field needs a fitting name, and the true value
-// in every observation.
-type evidence struct {
-	fields       []field
-	termFields   map[string]field // of each slice's entries
-	observations []observation
-	hasConflict  bool // a log has become shorter
+type reading struct {
+	Numbers map[string]int // by their names
+	Command string         // of the probe, if it has one
 }
 
-func (e *evidence) add(rf reflect.Value, known truth) {
-	seen := observation{known, map[string]string{}, map[string][]entry{}}
-	field{}.walk(rf, func(each field, value reflect.Value) {
-		if !slices.ContainsFunc(e.fields, func(f field) bool { return f.Name == each.Name }) {
-			e.fields = append(e.fields, each)
-		}
-		if value.Kind() != reflect.Slice {
-			seen.texts[each.Name] = textOf(value)
-		} else if value.Len() > 0 {
-			seen.logs[each.Name] = e.entriesIn(each, value)
+// The names of an entry's fields begin with this.
+const ofEntry = "entry."
+
+func observe(rf reflect.Value, known truth) observation {
+	seen := observation{truth: known, Lists: map[string][]reading{}, Steps: map[string][]int{}}
+	seen.reading = seen.read(field{}, rf)
+	return seen
+}
+
+func (o *observation) read(top field, value reflect.Value) reading {
+	found := reading{Numbers: map[string]int{}}
+	top.walk(value, func(each field, part reflect.Value) {
+		o.Steps[each.Name] = each.Steps
+		switch {
+		case isNumber(part):
+			found.Numbers[each.Name] = numberOf(part)
+		case part.Kind() == reflect.String && strings.HasPrefix(part.String(), commandPrefix):
+			found.Command = part.String()
+		case top.Name == "":
+			for _, element := range elementsOf(part) {
+				o.Lists[each.Name] = append(o.Lists[each.Name], o.read(field{Name: ofEntry + each.Name}, element))
+			}
 		}
 	})
-	e.observations = append(e.observations, seen)
+	return found
 }
 
-func (e *evidence) entriesIn(slice field, value reflect.Value) []entry {
-	term := termFieldOf(value.Index(value.Len() - 1))
-	if term == nil {
-		return nil
-	}
-	if e.termFields == nil {
-		e.termFields = map[string]field{}
-	}
-	e.termFields[slice.Name] = *term
-	entries := make([]entry, value.Len())
-	for i := range entries {
-		entries[i].term = numberOf(term.in(value.Index(i)))
-		field{}.walk(value.Index(i), func(_ field, part reflect.Value) {
-			if strings.HasPrefix(textOf(part), commandPrefix) {
-				entries[i].command = part.String()
-			}
-		})
-	}
-	return entries
-}
-
-func (o observation) number(f field) int {
-	if number, err := strconv.Atoi(o.texts[f.Name]); err == nil {
+func (c reading) number(name string) int {
+	if number, exists := c.Numbers[name]; exists {
 		return number
 	}
 	return -1
 }
 
-// find returns the only field that fits all observations and has such a name, or nil.
-func (e *evidence) find(name string, fits func(field, observation) bool) *field {
-	var found []field
-	pattern := regexp.MustCompile("(?i)" + name)
-	for _, each := range e.fields {
-		misfits := func(o observation) bool { return !fits(each, o) }
-		if pattern.MatchString(each.Name) && !slices.ContainsFunc(e.observations, misfits) {
-			found = append(found, each)
+// Evidence decides which fields the grader reads: those with the true value in every observation.
+type evidence []observation
+
+// find returns such a field, or nil. Of several, it prefers one whose name fits an earlier pattern.
+func (e evidence) find(fits func(name string, o observation) bool, patterns ...string) *field {
+	steps := map[string][]int{}
+	for _, each := range e {
+		maps.Copy(steps, each.Steps)
+	}
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(steps)), func(name string) bool {
+		return slices.ContainsFunc(e, func(o observation) bool { return !fits(name, o) })
+	})
+	for _, pattern := range append(patterns, "") {
+		if at := slices.IndexFunc(names, regexp.MustCompile("(?i)"+pattern).MatchString); at >= 0 {
+			return &field{names[at], steps[names[at]]}
 		}
 	}
-	if len(found) != 1 {
-		return nil
-	}
-	return &found[0]
+	return nil
 }
 
-func (e *evidence) conclude(p *profile) {
-	first := e.observations[0]
-	stands := func(o observation) bool { return o.role == "candidate" }
-	if at := slices.IndexFunc(e.observations, stands); at >= 0 {
-		candidate := e.observations[at]
-		p.Role = e.find(`(state|role|status|type|identity)$`, func(f field, o observation) bool {
-			return o.role == "" || (o.texts[f.Name] == candidate.texts[f.Name]) == (o.role == "candidate")
-		})
-		if p.Role != nil {
-			p.Candidate = candidate.texts[p.Role.Name]
-		}
-		p.VotedFor = e.find(`voted?_?(for|to)?$`, func(f field, o observation) bool {
-			// A deposed leader has not voted in the new term.
-			isOwn := o.number(f) == o.me
-			return (o.role != "candidate" || isOwn) && (o.role != "deposed" || !isOwn)
-		})
-	}
-	if !e.hasConflict {
+func (e evidence) with(holds func(observation) bool) evidence {
+	return slices.DeleteFunc(slices.Clone(e), func(o observation) bool { return !holds(o) })
+}
+
+func (e evidence) hasRole(role string) bool {
+	return slices.ContainsFunc(e, func(o observation) bool { return o.Role == role })
+}
+
+// conclude needs a leader that was deposed: before that, too many fields behave alike.
+func (e evidence) conclude(p *profile, hasSnapshots bool) {
+	if !e.hasRole("deposed") {
 		return
 	}
-	p.Commit = e.find(`commit[^.]*$`, func(f field, o observation) bool {
-		return o.number(f)-first.number(f) == o.committed
-	})
-	if p.Commit != nil {
-		p.CommitShift = -first.number(*p.Commit)
+	if e.hasRole("candidate") {
+		p.VotedFor = e.find(func(name string, o observation) bool {
+			return o.Role == "" || (o.number(name) == o.Me) == (o.Role == "candidate")
+		}, "vote")
 	}
-	p.Log = e.findLog(p.Snapshots)
+	plain := e.with(func(o observation) bool { return o.Snapshot == 0 })
+	p.Commit = plain.find(func(name string, o observation) bool {
+		return o.number(name)-e[0].number(name) == o.Committed
+	}, `commit[^.]*$`)
+	if p.Commit != nil {
+		p.CommitShift = -e[0].number(p.Commit.Name)
+	}
+	if hasSnapshots {
+		p.Log = e.findLog(e.findSnapshot)
+	}
+	if p.Log == nil {
+		p.Log = plain.findLog(func(*logLayout) bool { return true })
+	}
 }
 
-func (e *evidence) findLog(hasSnapshots bool) *logLayout {
+// findLog returns the first layout that `completes` accepts, or nil.
+func (e evidence) findLog(completes func(*logLayout) bool) *logLayout {
 	for _, dummies := range [][2]int{{1, 1}, {1, 0}, {0, 0}} {
-		log := e.find("", func(f field, o observation) bool {
-			entries, first := o.logs[f.Name], dummies[min(o.snapshot, 1)]
-			return len(entries) >= first && o.snapshot <= len(o.log) &&
-				slices.Equal(entries[first:], o.log[o.snapshot:])
-		})
+		agrees := func(list string, o observation, same func(reading, entry) bool) bool {
+			entries, first := o.Lists[list], dummies[min(o.Snapshot, 1)]
+			return len(entries) >= first && o.Snapshot <= len(o.Log) &&
+				slices.EqualFunc(entries[first:], o.Log[o.Snapshot:], same)
+		}
+		log := e.find(func(list string, o observation) bool {
+			return agrees(list, o, func(c reading, known entry) bool { return c.Command == known.Command })
+		}, "log")
 		if log == nil {
 			continue
 		}
-		layout := &logLayout{Entries: *log, Term: e.termFields[log.Name], Dummies: dummies}
-		if !hasSnapshots || e.findSnapshot(layout) {
+		term := e.find(func(name string, o observation) bool {
+			return agrees(log.Name, o, func(c reading, known entry) bool { return c.number(name) == known.Term })
+		}, `\.term$`)
+		if term == nil {
+			continue
+		}
+		if layout := (&logLayout{Entries: *log, Term: *term, Dummies: dummies}); completes(layout) {
 			return layout
 		}
 	}
@@ -146,22 +151,13 @@ func (e *evidence) findLog(hasSnapshots bool) *logLayout {
 }
 
 // A lab may keep a value in a field and in the log's dummy entry, and restore only the latter.
-func (e *evidence) findSnapshot(layout *logLayout) bool {
-	if e.observations[len(e.observations)-1].snapshot == 0 {
-		return false
-	}
-	dummy := "^" + regexp.QuoteMeta(layout.Entries.Name+"[0]")
-	for _, name := range []string{dummy, "snap|includ|base|offset|first|start"} {
-		if layout.SnapshotIndex == nil {
-			layout.SnapshotIndex = e.find(name, func(f field, o observation) bool {
-				return max(o.number(f), 0) == o.snapshot
-			})
-		}
-		if layout.SnapshotTerm == nil {
-			layout.SnapshotTerm = e.find(name, func(f field, o observation) bool {
-				return o.snapshot == 0 || o.number(f) == o.log[o.snapshot-1].term
-			})
-		}
-	}
+func (e evidence) findSnapshot(layout *logLayout) bool {
+	patterns := []string{"^" + regexp.QuoteMeta(layout.Entries.Name+"[0]"), "includ", "snap"}
+	layout.SnapshotIndex = e.find(func(name string, o observation) bool {
+		return max(o.number(name), 0) == o.Snapshot
+	}, patterns...)
+	layout.SnapshotTerm = e.find(func(name string, o observation) bool {
+		return o.Snapshot == 0 || o.number(name) == o.Log[o.Snapshot-1].Term
+	}, patterns...)
 	return layout.SnapshotIndex != nil && layout.SnapshotTerm != nil
 }

@@ -3,12 +3,11 @@ package lab
 import (
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 )
 
 // A field is a way from the Raft to a value: through fields, pointers, and first elements of
-// slices.
+// lists.
 type field struct {
 	Name  string
 	Steps []int
@@ -29,11 +28,37 @@ func (f field) in(value reflect.Value) reflect.Value {
 			value = value.Field(step)
 		case value.Kind() == reflect.Slice && step < value.Len():
 			value = value.Index(step)
+		case isList(value) && step < value.Len():
+			value = elementsOf(value)[step]
 		default:
 			return reflect.Value{}
 		}
 	}
 	return followed(value)
+}
+
+// A list is a slice, or a map by numbers.
+func isList(value reflect.Value) bool {
+	return value.Kind() == reflect.Slice ||
+		value.Kind() == reflect.Map && isNumber(reflect.Zero(value.Type().Key()))
+}
+
+func isNumber(value reflect.Value) bool { return value.CanInt() || value.CanUint() }
+
+// elementsOf is empty for what is no list.
+func elementsOf(value reflect.Value) (elements []reflect.Value) {
+	if value.Kind() == reflect.Slice {
+		for i := range value.Len() {
+			elements = append(elements, value.Index(i))
+		}
+	} else if isList(value) {
+		keys := value.MapKeys()
+		slices.SortFunc(keys, func(a, b reflect.Value) int { return numberOf(a) - numberOf(b) })
+		for _, key := range keys {
+			elements = append(elements, value.MapIndex(key))
+		}
+	}
+	return elements
 }
 
 // numberOf returns -1 for what is no number, such as the target of nil.
@@ -47,14 +72,7 @@ func numberOf(value reflect.Value) int {
 	return -1
 }
 
-func textOf(value reflect.Value) string {
-	if value.Kind() == reflect.String {
-		return value.String()
-	}
-	return strconv.Itoa(numberOf(value))
-}
-
-// walk visits the numbers, strings and slices below a value.
+// walk visits the numbers, strings and lists below a value.
 func (f field) walk(value reflect.Value, visit func(field, reflect.Value)) {
 	below := func(name string, step int) field {
 		return field{strings.TrimPrefix(f.Name+name, "."), append(slices.Clone(f.Steps), step)}
@@ -70,26 +88,12 @@ func (f field) walk(value reflect.Value, visit func(field, reflect.Value)) {
 			}
 			below(name, i).walk(value.Field(i), visit)
 		}
-	case value.Kind() == reflect.Slice:
-		visit(f, value)
-		if value.Len() > 0 && followed(value.Index(0)).Kind() == reflect.Struct {
-			below("[0]", 0).walk(value.Index(0), visit)
+	case isList(value):
+		if all := elementsOf(value); len(all) > 0 && followed(all[0]).Kind() == reflect.Struct {
+			visit(f, value)
+			below("[0]", 0).walk(all[0], visit)
 		}
-	case value.CanInt() || value.CanUint() || value.Kind() == reflect.String:
+	case isNumber(value) || value.Kind() == reflect.String:
 		visit(f, value)
 	}
-}
-
-// termFieldOf returns the only number of an entry whose name has "term", or nil.
-func termFieldOf(entry reflect.Value) *field {
-	var found []field
-	field{}.walk(entry, func(each field, value reflect.Value) {
-		if (value.CanInt() || value.CanUint()) && strings.Contains(strings.ToLower(each.Name), "term") {
-			found = append(found, each)
-		}
-	})
-	if len(found) != 1 {
-		return nil
-	}
-	return &found[0]
 }

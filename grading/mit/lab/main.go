@@ -1,4 +1,4 @@
-// Package lab runs a Raft with the interface of MIT 6.5840 under the grader
+// Package lab runs the Raft lab and the key-value lab of MIT 6.5840 under the grader
 // (docs/reference/mit.md).
 //
 // All goroutines live in one synctest bubble, on one thread that is never preempted. So the adapter
@@ -11,21 +11,26 @@ import (
 	"math/rand"
 	"os"
 	"path/filepath"
-	"reflect"
 	"runtime"
 	"runtime/debug"
-	"strings"
 	"testing"
 	"testing/synctest"
 )
 
-var (
-	grader      = os.Stdout
-	makeRaft    reflect.Value
-	goroutineID = func() uint64 { return 0 }
+// Code is what a lab offers. The last two are nil without a key-value lab.
+type Code struct {
+	Make                     any
+	HasSnapshotCode          bool // the method Snapshot has a statement
+	StartKVServer, MakeClerk any
+}
 
-	// HasSnapshotCode is whether the method Snapshot has any statement.
-	HasSnapshotCode bool
+var (
+	grader          = os.Stdout
+	code            Code
+	program         string // this one's file
+	goroutineID     = func() uint64 { return 0 }
+	idleNanoseconds func() int64 // until the lab's next timer; 0 if that is unknown
+
 	// Call takes the place of ClientEnd.Call.
 	Call func(end any, method string, args, reply any) bool
 	// OnSave runs after each write to a Persister.
@@ -35,27 +40,32 @@ var (
 // It runs before the lab's own init, which may print, or create a log file.
 func init() {
 	os.Stdout = os.Stderr
-	check(os.Chdir(filepath.Dir(os.Args[0])))
+	var err error
+	program, err = filepath.Abs(os.Args[0])
+	check(err)
+	check(os.Chdir(filepath.Dir(program)))
 }
 
-// Main speaks the grader's protocol. With the argument "probe" it finds the lab's profile, and with
-// "describe" it prints that. It takes the lab's Make, and the state of Go's random numbers.
-func Main(labsMake any, seed *uint64, goroutine func() uint64) {
-	makeRaft, goroutineID = reflect.ValueOf(labsMake), goroutine
+// Main speaks the grader's protocol, or with the argument "probe" finds the lab's profile. It takes
+// what the overlay has added to Go's runtime.
+func Main(labsCode Code, seed *uint64, goroutine func() uint64, idle func() int64) {
+	code, goroutineID, idleNanoseconds = labsCode, goroutine, idle
+	arguments := append(os.Args[1:], "", "")
+	mode, detail := arguments[0], arguments[1]
+	if mode == "probe" {
+		fmt.Fprintln(grader, probe(detail == "fair"))
+		return
+	}
 	cryptorand.Reader = rand.New(NewSource(0))
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(-1) // see collectGarbage
 	debug.SetMemoryLimit(1 << 30)
 	debug.SetMaxStack(64 << 20)
 	run := func(*testing.T) {
-		switch os.Args[len(os.Args)-1] {
-		case "probe":
-			probe()
-		case "describe":
-			found := loadProfile()
-			fmt.Fprintf(grader, "%s\n%s\n", found.describe(), strings.Join(found.Warnings, "\n"))
-		default:
-			serve(seed)
+		if mode == "stage" {
+			runStage(detail)
+		} else {
+			serve(seed, detail)
 		}
 		os.Exit(0)
 	}

@@ -4,24 +4,24 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"reflect"
 	"strings"
 )
 
 const profileFile = "profile.json"
 
-// A profile is what the probe has learned of a lab. A field that it is not sure of is nil.
+// A profile is what the probe has learned of a lab. A field that it has not found is nil.
 type profile struct {
-	Election      [2]int64 // the shortest and the longest timeout, in milliseconds
-	AwaitsReplies bool     // a leader sends a follower nothing while a call to it is open
-	OnlyElects    bool
-	Snapshots     bool
-	Warnings      []string
+	Election         [2]int64 // the shortest and the longest timeout, in milliseconds
+	AwaitsReplies    bool     // a leader sends a follower nothing while a call to it is open
+	OnlyElects       bool
+	Snapshots        bool
+	Clerks           string // "appends" or "versions"; empty without a key-value lab
+	ServiceSnapshots bool
+	Warnings         []string
 
-	Role, VotedFor, Commit *field
-	Candidate              string // the role's value
-	CommitShift            int    // from the field to the number of committed entries
-	Log                    *logLayout
+	VotedFor, Commit *field
+	CommitShift      int // from the field to the number of committed entries
+	Log              *logLayout
 }
 
 type logLayout struct {
@@ -30,11 +30,22 @@ type logLayout struct {
 	SnapshotIndex, SnapshotTerm *field
 }
 
-func loadProfile() profile {
-	loaded := profile{Election: [2]int64{300, 1000}, Snapshots: HasSnapshotCode}
-	if text, err := os.ReadFile(profileFile); err == nil {
-		check(json.Unmarshal(text, &loaded))
+// Until the probe knows better, a part that is begun is tested.
+func firstProfile() profile {
+	p := profile{Election: [2]int64{300, 1000}, Snapshots: code.HasSnapshotCode}
+	if code.MakeClerk != nil || serviceErrors() != "" {
+		p.Clerks, p.ServiceSnapshots = "appends", code.MakeClerk != nil
 	}
+	if hasVersions() {
+		p.Clerks = "versions"
+	}
+	return p
+}
+
+func loadProfile() (loaded profile) {
+	text, err := os.ReadFile(profileFile)
+	check(err)
+	check(json.Unmarshal(text, &loaded))
 	return loaded
 }
 
@@ -44,93 +55,57 @@ func (p profile) save() {
 	check(os.WriteFile(profileFile, text, 0o644))
 }
 
-func (p profile) describe() string {
-	read, unread := []string{"the term and the leader from GetState"}, []string{}
-	add := func(what string, from *field) {
-		if from == nil {
-			unread = append(unread, what)
-		} else {
+// describe returns paragraphs. `troubles` tell, by its name, why a stage of the probe has ended early.
+func (p profile) describe(isFair bool, troubles map[string]string) string {
+	lines := []string{fmt.Sprintf("A lab of MIT 6.5840, graded with election timeouts of %d to %d ms.",
+		p.Election[0], p.Election[1])}
+	if isFair {
+		lines[0] += " With --fair, each lab is judged by GetState, applyCh and its clerks alone. " +
+			"Without it, the grader also reads your fields, and names a bug closer to its cause."
+	} else {
+		lines[0] += " " + p.describeFields(troubles)
+	}
+	if trouble := troubles["timeouts"]; trouble != "" {
+		lines = append(lines, "The timeouts may be inexact, since "+trouble+".")
+	}
+	switch {
+	case p.OnlyElects:
+		lines = append(lines, "Start replicates nothing yet (part B). To grade part A, add --topic A.")
+	case !p.Snapshots:
+		lines = append(lines, "The lab's Raft has taken no snapshot, so part D is left out.")
+	}
+	if code.MakeClerk != nil {
+		lines = append(lines, "In the tests of the key-value lab, the last node runs all clerks.")
+	}
+	if code.MakeClerk != nil && !p.ServiceSnapshots {
+		lines = append(lines, "The service has taken no snapshot, so the part kv-snapshots is left out.")
+	}
+	return strings.Join(append(lines, p.Warnings...), "\n")
+}
+
+func (p profile) describeFields(troubles map[string]string) string {
+	read, unread := []string{"the term and the leader from GetState"}, ""
+	add := func(what string, from *field, stage, behaviour string) {
+		if from != nil {
 			read = append(read, what+" from rf."+from.Name)
+		} else if why := troubles[stage]; why != "" {
+			unread += fmt.Sprintf("\nIt cannot read %s, since %s.", what, why)
+		} else {
+			unread += fmt.Sprintf("\nIt cannot read %s, since no field %s.", what, behaviour)
 		}
 	}
-	add("candidates", p.Role)
-	add("votes", p.VotedFor)
-	add("commits", p.Commit)
+	add("votes", p.VotedFor, "conflict", "named a candidate itself, and not a deposed leader")
+	add("commits", p.Commit, "conflict", "counted the committed entries")
 	if p.Log == nil {
-		add("the log", nil)
-	} else if add("the log", &p.Log.Entries); p.Log.SnapshotIndex != nil {
-		add("the snapshot's index", p.Log.SnapshotIndex)
-		add("its term", p.Log.SnapshotTerm)
+		add("the log", nil, "conflict", "had exactly the proposed commands, each with its term")
+	} else if add("the log", &p.Log.Entries, "", ""); p.Log.SnapshotIndex != nil {
+		add("the snapshot's index", p.Log.SnapshotIndex, "", "")
+		add("its term", p.Log.SnapshotTerm, "", "")
+	} else if p.Snapshots {
+		add("the log in part D", nil, "snapshots", "had the index or the term at which the log begins")
 	}
-	text := fmt.Sprintf("A lab of MIT 6.5840, graded with election timeouts of %d to %d ms. "+
-		"The grader reads %s.",
-		p.Election[0], p.Election[1], strings.Join(read, ", "))
-	if len(unread) > 0 {
-		text += " It judges these only by behaviour: " + strings.Join(unread, ", ") + "."
+	if unread != "" {
+		unread += " A bug there shows only if it does harm."
 	}
-	if p.OnlyElects {
-		return text + "\nStart replicates nothing yet (part B), so the tests command and " +
-			"stopped-leader fail. For the other tests of part A, add --topic challenge --keep-going."
-	}
-	if !p.Snapshots {
-		text += " It has seen no snapshot (part D)."
-	}
-	return text
-}
-
-// The state of docs/grading-protocol.md.
-type state struct {
-	Role      string          `json:"role"`
-	Term      int             `json:"term"`
-	VotedFor  json.RawMessage `json:"votedFor,omitzero"`
-	Committed *int            `json:"committed,omitzero"`
-	Log       []int           `json:"log,omitzero"`
-	*snapshotState
-}
-
-type snapshotState struct {
-	SnapshotIndex int `json:"snapshotIndex"`
-	SnapshotTerm  int `json:"snapshotTerm"`
-}
-
-func (p profile) stateOf(s *server, names []string) state {
-	term, leads := s.getState()
-	rf, now := reflect.ValueOf(s.raft), state{Role: "follower", Term: max(term, 0)}
-	if leads {
-		now.Role = "leader"
-	} else if p.Role != nil && textOf(p.Role.in(rf)) == p.Candidate {
-		now.Role = "candidate"
-	}
-	if p.VotedFor != nil {
-		now.VotedFor = []byte("null")
-		if vote := numberOf(p.VotedFor.in(rf)); term > 0 && vote >= 0 && vote < len(names) {
-			now.VotedFor = []byte(`"` + names[vote] + `"`)
-		}
-	}
-	if p.Log != nil {
-		p.Log.read(rf, &now)
-	}
-	if p.Commit != nil {
-		committed := max(numberOf(p.Commit.in(rf))+p.CommitShift, 0)
-		if now.snapshotState != nil {
-			committed = max(committed, now.SnapshotIndex)
-		}
-		now.Committed = &committed
-	}
-	return now
-}
-
-func (l *logLayout) read(rf reflect.Value, into *state) {
-	first := l.Dummies[0]
-	if l.SnapshotIndex != nil {
-		into.snapshotState = &snapshotState{}
-		if index := numberOf(l.SnapshotIndex.in(rf)); index > 0 {
-			first = l.Dummies[1]
-			into.SnapshotIndex, into.SnapshotTerm = index, max(numberOf(l.SnapshotTerm.in(rf)), 0)
-		}
-	}
-	into.Log = []int{}
-	for entries := l.Entries.in(rf); entries.IsValid() && first < entries.Len(); first++ {
-		into.Log = append(into.Log, max(numberOf(l.Term.in(entries.Index(first))), 0))
-	}
+	return "The grader reads " + strings.Join(read, ", ") + "." + unread
 }

@@ -1,6 +1,7 @@
-// Prepare copies a lab into ./module, adds the adapter, and writes ./overlay.json for `go build`.
+// Prepare writes ./overlay.json for `go build`. Then it copies a lab into ./module, and adds the
+// adapter.
 //
-// Usage: prepare LAB ADAPTER GOROOT
+// Usage: prepare GOROOT [ADAPTER LAB SKELETON raft|service]
 package main
 
 import (
@@ -19,32 +20,47 @@ package main
 import (
 	"runtime"
 
-	lab %q
+	lab "lab/raftlab"
 	raft %q
+	%s
 )
 
 func main() {
 	runtime.RaftlabOnPanic = lab.OnPanic
-	lab.HasSnapshotCode = %t
-	lab.Main(raft.Make, &runtime.RaftlabSeed, runtime.RaftlabGoroutine)
+	code := lab.Code{Make: raft.Make, HasSnapshotCode: %t, %s}
+	lab.Main(code, &runtime.RaftlabSeed, runtime.RaftlabGoroutine, runtime.RaftlabIdleTime)
 }
 `
 
 func main() {
-	raft := findRaft(os.Args[1])
-	lab := moduleAround(raft)
-	lab.copyPackage(raft, map[string]bool{"Make": true, "init": true})
-	lab.copyPackage(filepath.Join(lab.root, testerFolder), lab.usedOfTester)
-	if !lab.hasCall {
-		fail("%s uses no package labrpc with ClientEnd.Call. Give the whole lab, with its src.", raft)
+	goRoot := os.Args[1]
+	writeOverlay(goRoot)
+	if len(os.Args) == 2 {
+		return
 	}
-	for _, file := range sourcesIn(os.Args[2]) {
+	adapter, top, skeleton, wanted := os.Args[2], os.Args[3], os.Args[4], os.Args[5]
+	if skeleton != "" {
+		top = layOver(skeleton, top)
+	}
+	raft := findRaft(top)
+	lab := moduleAround(raft, goRoot)
+	lab.use(raft, "Make")
+	var serviceImport, serviceFields string
+	if service := findService(raft); service != "" && wanted == "service" {
+		lab.use(service, "StartKVServer", "MakeClerk")
+		serviceImport = fmt.Sprintf("kv %q", lab.importOf(service))
+		serviceFields = "StartKVServer: kv.StartKVServer, MakeClerk: kv.MakeClerk"
+	}
+	lab.write()
+	if !lab.hasCall {
+		fail("The lab uses no package labrpc with ClientEnd.Call. Give the whole lab, with its src, " +
+			"or name the course's code with --skeleton.")
+	}
+	for _, file := range sourcesIn(adapter) {
 		write("module/raftlab/"+filepath.Base(file), newLanguage+read(file))
 	}
-	write("module/raftlab/main/main.go",
-		fmt.Sprintf(mainSource, lab.adapter(), lab.importOf(raft), lab.hasSnapshotCode))
-	lab.writeGoMod()
-	writeOverlay(os.Args[3])
+	write("module/raftlab/main/main.go", fmt.Sprintf(mainSource, lab.importOf(raft), serviceImport,
+		lab.hasSnapshotCode, serviceFields))
 }
 
 func fail(format string, values ...any) {
@@ -56,6 +72,12 @@ func check(err error) {
 	if err != nil {
 		fail("%v", err)
 	}
+}
+
+func absolute(path string) string {
+	whole, err := filepath.Abs(path)
+	check(err)
+	return whole
 }
 
 func exists(path string) bool {

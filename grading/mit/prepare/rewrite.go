@@ -4,8 +4,7 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
-	"path"
-	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +14,8 @@ import (
 var replaced = map[string]string{
 	"sync.Mutex": "Locker", "sync.RWMutex": "Locker", "math/rand.NewSource": "Source",
 }
+
+var registration = regexp.MustCompile(`^(lab)?gob\.Register\([^()]*\{\}\)$`)
 
 type edit struct {
 	from, to token.Pos
@@ -33,7 +34,7 @@ type rewriter struct {
 func (m *module) rewrite(from *source) string {
 	text, file := from.text, from.file
 	r := rewriter{module: m, source: from, imports: map[string]string{}}
-	r.insert(file.Name.End(), "; import raftlab %q", m.adapter())
+	r.insert(file.Name.End(), "; import raftlab %q", adapterImport)
 	from.inspect(file, r.visit)
 	for _, node := range from.dropped {
 		lines := strings.Count(text[node.Pos()-file.FileStart:node.End()-file.FileStart], "\n")
@@ -60,14 +61,13 @@ func (r *rewriter) visit(node ast.Node) {
 		r.visitImport(node)
 	case *ast.SelectorExpr:
 		if from, isName := node.X.(*ast.Ident); isName {
-			if path.Base(r.imports[from.Name]) == testerFolder {
-				r.usedOfTester[node.Sel.Name] = true
-			}
 			if other := replaced[r.imports[from.Name]+"."+node.Sel.Name]; other != "" {
 				r.replace(from, "raftlab")
 				r.ending += fmt.Sprintf("var _ %s.%s\n", from.Name, other)
 			}
 		}
+	case *ast.CallExpr:
+		r.visitCall(node)
 	case *ast.ForStmt:
 		r.insert(node.Body.Lbrace+1, "raftlab.Turn(%d, %t);", r.loops,
 			node.Cond != nil && node.Post != nil)
@@ -79,31 +79,44 @@ func (r *rewriter) visit(node ast.Node) {
 	}
 }
 
-func (r *rewriter) visitImport(node *ast.ImportSpec) {
-	imported, _ := strconv.Unquote(node.Path.Value)
-	name := packageNameOf(imported)
-	if node.Name != nil {
-		name = node.Name.Name
+// The course's tester runs all servers and clerks in one process, so a type that one of them has
+// registered is known to all. Here each process registers it at its start.
+func (r *rewriter) visitCall(call *ast.CallExpr) {
+	from, to := call.Pos()-r.source.file.FileStart, call.End()-r.source.file.FileStart
+	if parts := registration.FindStringSubmatch(r.source.text[from:to]); parts != nil {
+		isLocal := func(node ast.Node) bool {
+			name, isName := node.(*ast.Ident)
+			return isName && name.Obj != nil && r.source.file.Scope.Lookup(name.Name) != name.Obj
+		}
+		if !slices.ContainsFunc(slices.Collect(ast.Preorder(call)), isLocal) {
+			r.ending += "func init() { " + parts[0] + " }\n"
+		}
 	}
-	if len(r.source.dropped) > 0 && !r.source.usesPackage(name) {
+}
+
+func (r *rewriter) visitImport(node *ast.ImportSpec) {
+	if _, isNeeded := r.source.namesFrom(node); !isNeeded {
 		r.replace(node, `_ "unsafe"`)
 		return
 	}
-	r.imports[name] = imported
-	r.replace(node.Path, strconv.Quote(r.follow(imported, filepath.Dir(r.source.name))))
+	r.imports[nameOf(node)] = pathOf(node)
+	if folder := r.folderOf(pathOf(node), r.source); folder != "" {
+		r.replace(node.Path, strconv.Quote(r.importOf(folder)))
+	}
 }
 
 func (r *rewriter) hook(function *ast.FuncDecl) {
 	start, name := function.Body.Lbrace+1, function.Name.Name
 	switch receiver := receiverOf(function); {
-	case receiver == "ClientEnd" && name == "Call":
+	case (receiver == "ClientEnd" || receiver == "Clnt") && name == "Call":
 		var names []string
 		for _, field := range slices.Concat(function.Recv.List, function.Type.Params.List) {
 			for _, each := range field.Names {
 				names = append(names, each.Name)
 			}
 		}
-		r.insert(start, "return raftlab.Call(%s);", strings.Join(names, ", "))
+		// The first of these is the end, or for a Clnt the server's name.
+		r.insert(start, "return raftlab.Call(%s);", strings.Join(names[max(len(names)-4, 0):], ", "))
 		r.hasCall = true
 	case receiver == "Raft" && name == "Snapshot":
 		r.hasSnapshotCode = len(function.Body.List) > 0

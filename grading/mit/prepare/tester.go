@@ -2,16 +2,18 @@ package main
 
 import (
 	"go/ast"
+	"maps"
 	"path"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 )
 
-// Since 2025 a Raft imports the course's tester for its Persister, and the tester imports modules
-// from the network. So of the tester's files, the copy has only the declarations that the Raft
+// Since 2025 a lab imports the course's tester, as for its Persister, and the tester imports modules
+// from the network. So of the tester's files, the copy has only the declarations that the lab
 // reaches.
-const testerFolder = "tester1"
+var testerFolders = []string{"tester1", "kvtest1"}
 
 type source struct {
 	name, text string
@@ -20,7 +22,7 @@ type source struct {
 }
 
 func (s *source) isInTesterFolder() bool {
-	return filepath.Base(filepath.Dir(s.name)) == testerFolder
+	return slices.Contains(testerFolders, filepath.Base(filepath.Dir(s.name)))
 }
 
 func (s *source) isOfTester() bool {
@@ -62,11 +64,24 @@ func (s *source) inspect(top ast.Node, visit func(ast.Node)) {
 	})
 }
 
+// The name of a member means no declaration of the package.
 func (s *source) addUsedNames(used map[string]bool) {
+	members := map[*ast.Ident]bool{}
 	for _, declaration := range s.file.Decls {
 		s.inspect(declaration, func(node ast.Node) {
-			if name, isName := node.(*ast.Ident); isName && name.Name != "_" {
-				used[name.Name] = true
+			switch node := node.(type) {
+			case *ast.SelectorExpr:
+				members[node.Sel] = true
+			case *ast.FuncDecl:
+				members[node.Name] = node.Recv != nil
+			case *ast.Field:
+				for _, name := range node.Names {
+					members[name] = true
+				}
+			case *ast.Ident:
+				if !members[node] && node.Name != "_" {
+					used[node.Name] = true
+				}
 			}
 		})
 	}
@@ -104,17 +119,33 @@ func dropTester(sources []*source, used map[string]bool) {
 	}
 }
 
-func (s *source) usesPackage(name string) (uses bool) {
+// namesFrom returns what the file uses of a package, and whether the copy keeps that import.
+func (s *source) namesFrom(spec *ast.ImportSpec) (names []string, isNeeded bool) {
+	name := nameOf(spec)
+	if name == "." {
+		used := map[string]bool{}
+		s.addUsedNames(used)
+		return slices.Collect(maps.Keys(used)), true
+	}
 	s.inspect(s.file, func(node ast.Node) {
 		if selector, selects := node.(*ast.SelectorExpr); selects {
-			from, isName := selector.X.(*ast.Ident)
-			uses = uses || isName && from.Name == name && from.Obj == nil
+			if from, isName := selector.X.(*ast.Ident); isName && from.Name == name && from.Obj == nil {
+				names = append(names, selector.Sel.Name)
+			}
 		}
 	})
-	return uses
+	return names, len(names) > 0 || len(s.dropped) == 0
+}
+
+func pathOf(spec *ast.ImportSpec) string {
+	imported, _ := strconv.Unquote(spec.Path.Value)
+	return imported
 }
 
 // The course's folders tester1 and models1 hold the packages tester and models.
-func packageNameOf(imported string) string {
-	return strings.TrimSuffix(path.Base(strings.TrimSuffix(imported, "/v2")), "1")
+func nameOf(spec *ast.ImportSpec) string {
+	if spec.Name != nil {
+		return spec.Name.Name
+	}
+	return strings.TrimSuffix(path.Base(strings.TrimSuffix(pathOf(spec), "/v2")), "1")
 }

@@ -27,7 +27,7 @@ std::int64_t wholeMillisecondsIn(Duration span) {
 class LoneServer {
  public:
   LoneServer(Program& program, const Traits& traits, std::uint32_t seed)
-      : program_(program), folder_(program.user()), process_(program.acquire()) {
+      : program_(program), folder_(program.confinement()), process_(program.acquire()) {
     const std::int64_t longest = wholeMillisecondsIn(traits.suggestedTimeout);
     const Init init{.server = 1,
                     .servers = 3,

@@ -54,7 +54,7 @@ Cluster::Cluster(Program& program, const Traits& traits, const Script& script)
       judge_(record_, script.challenge),
       strict_(script.strict),
       requests_(record_.servers) {
-  if (!script.challenge) departures_.emplace(record_);
+  if (!script.challenge && !traits.parts.hasClerks()) departures_.emplace(record_);
 }
 
 Cluster::~Cluster() {
@@ -100,7 +100,8 @@ void Cluster::start(Time now, Server& mirror, Effects& out) {
                   .electionMin = std::max<std::int64_t>(longest / 2, 1),
                   .electionMax = longest,
                   .heartbeat = std::max<std::int64_t>(longest / 6, 1),
-                  .directory = directory.string()};
+                  .directory = directory.string(),
+                  .labPart = traits_.labPart};
   current.process = program_.acquire();
   const bool again = std::exchange(current.hasStarted, true);
   runStep(now,
@@ -170,7 +171,7 @@ void Cluster::runStep(Time now, Step step, Server& mirror, Effects& out) {
   if (step.answer.done) {
     if (step.answer.ready) current.reusable = step.answer.ready->reusable;
     hasKnownLog = updateState(current, step);
-    if (hasKnownLog) step.after = current.state;
+    step.after = current.state;
     // Steps share an unchanged log, or each would keep a copy.
     if (step.answer.state.log) step.answer.state.log = current.toldLog;
     mirrorState(current.state, mirror);
@@ -179,9 +180,9 @@ void Cluster::runStep(Time now, Step step, Server& mirror, Effects& out) {
     if (!processError) processError = checkFloodLimits(now, step);
     current.latestStep = record_.events.size();
   }
+  if (!hasKnownLog) return failWithUnknownSnapshot(now, std::move(step));
   addEvent(now, std::move(step));
   if (processError) failWithProcessError(now, mirror.id, *std::move(processError));
-  if (!hasKnownLog) failWithUnknownSnapshot(now, mirror.id);
   if (!isOver()) checkEndlessExchange(std::get<Step>(record_.events.back().what));
 }
 
@@ -359,9 +360,12 @@ std::uint64_t Cluster::storedBytes(ServerId server) const {
     if (value != "null") bytes += key.size() + value.size();
   }
   std::error_code error;
-  std::filesystem::recursive_directory_iterator file(folder_.path() / nameOf(server), error);
+  const std::filesystem::path directory = folder_.path() / nameOf(server);
+  if (std::filesystem::is_symlink(directory, error)) return bytes;
+  std::filesystem::recursive_directory_iterator file(directory, error);
   for (; !error && file != end(file); file.increment(error)) {
     std::error_code noSize;
+    if (file->is_symlink(noSize)) continue;
     const std::uint64_t size = file->file_size(noSize);
     if (!noSize) bytes += size;
   }
@@ -419,20 +423,29 @@ void Cluster::failWithProcessError(Time now, ServerId server, ProcessError proce
   fail(std::move(finding));
 }
 
-// The judge cannot place the rest of such a log.
-void Cluster::failWithUnknownSnapshot(Time now, ServerId server) {
+// The judge cannot place the rest of such a log, so it does not see this step.
+void Cluster::failWithUnknownSnapshot(Time now, Step step) {
+  const ServerId server = step.server;
   const ReportedState& told = state(server);
-  if (!told.snapshotTerm) {
-    return failWithProcessError(
-        now, server, {.sentence = "wrote a `state` with `snapshotIndex`, but no `snapshotTerm`"});
-  }
-  fail(findingOf(
+  Finding finding = findingOf(
       rule::snapshot, now, {server},
       std::format("{} has a snapshot that ends with entry {} of term {}, but no log has "
                   "had such an entry.",
                   server, told.snapshotIndex.value_or(0), told.snapshotTerm.value_or(0)),
       "`snapshotIndex` is the number of entries that a snapshot covers, and `snapshotTerm` "
-      "is the term of the last of them."));
+      "is the term of the last of them.");
+  if (!told.snapshotTerm) {
+    finding = findingOf(
+        rule::protocol, now, {server},
+        std::format("{} wrote a `state` with `snapshotIndex`, but no `snapshotTerm`.", server), "");
+  }
+  judgeBefore(Time::max());
+  if (isOver()) return;
+  if (!told.snapshotTerm) processError_ = ProcessError::Kind::ProtocolViolation;
+  step.after.snapshotIndex = step.before.snapshotIndex;
+  step.after.snapshotTerm = step.before.snapshotTerm;
+  addEvent(now, std::move(step));
+  record_.finding = std::move(finding);
 }
 
 }  // namespace raft::autograder

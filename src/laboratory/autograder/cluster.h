@@ -27,7 +27,8 @@ struct Traits {
   bool orderedLinks = false;  // the program assumes that messages arrive once and in order
   Duration tick = std::chrono::milliseconds(10);  // between two `time` lines without a `wake`
   Parts parts = {};
-  bool clientRules = true;  // the rules of §8 apply
+  bool clientRules = true;   // the rules of §8 apply
+  std::string labPart = {};  // see Init
 };
 
 class Cluster final : public sim::Foreign {
@@ -94,7 +95,7 @@ class Cluster final : public sim::Foreign {
   void runStep(Time now, Step step, Server& mirror, Effects& out);
   void runRequest(Time now, std::uint64_t id, Server& mirror, Effects& out);
   bool updateState(Node& node, const Step& step);
-  void failWithUnknownSnapshot(Time now, ServerId server);
+  void failWithUnknownSnapshot(Time now, Step step);
   std::uint64_t storedBytes(ServerId server) const;
   void recordOutput(Time now, Step& step, Effects& out);
   void scheduleWakeUp(Time now, Step& step);
@@ -110,7 +111,7 @@ class Cluster final : public sim::Foreign {
   Random seeds_;
   std::vector<std::uint32_t> usedSeeds_ = {};  // each start gets a different seed
   std::int64_t tickPhase_;                     // shifts the 10 ms ticks
-  TempFolder folder_{program_.user()};         // outlives the processes
+  TempFolder folder_{program_.confinement()};  // outlives the processes
   std::vector<Node> nodes_;
   Record record_;
   Judge judge_;

@@ -4,6 +4,7 @@
 #include <format>
 #include <ranges>
 
+#include "autograder/clerks.h"
 #include "autograder/diagnosis.h"
 #include "autograder/limits.h"
 #include "autograder/trial.h"
@@ -114,7 +115,7 @@ std::optional<Finding> Trial::await(Demand demand, const ServerSet& group) {
     case Demand::SmallStore: return awaitSmallStore(group);
     case Demand::Answers: break;
   }
-  return awaitAnswers(group);
+  return record().parts.hasClerks() ? awaitClerks(group) : awaitAnswers(group);
 }
 
 std::optional<Finding> Trial::awaitLastCommand(const ServerSet& group) {
@@ -182,7 +183,8 @@ std::optional<Finding> Trial::awaitFewMessages(const ServerSet& group) {
 }
 
 std::optional<Finding> Trial::awaitSmallStore(const ServerSet& group) {
-  if (std::optional<Finding> finding = awaitCommand(group, true)) return finding;
+  const bool hasClerks = record().parts.hasClerks();
+  if (auto finding = hasClerks ? awaitClerks(group) : awaitCommand(group, true)) return finding;
   if (!record().parts.snapshots || wasShutOut_) return {};
   const auto large = [&] {
     return those(group, [&](ServerId id) { return cluster_.storedGrowth(id) > maxStoredGrowth; });
@@ -195,9 +197,11 @@ std::optional<Finding> Trial::awaitSmallStore(const ServerSet& group) {
       rule::size, now_, {server},
       std::format("{} stores {} bytes after {} commands, which it has applied.", server,
                   cluster_.storedGrowth(server), record().commands.size()),
-      std::format("The limit is {} bytes. Each server takes a snapshot after {} entries "
+      std::format("The limit is {} bytes. Each server takes a snapshot {} "
                   "at the latest, and stores only that and the entries after it.",
-                  maxStoredGrowth, maxEntriesBetweenSnapshots));
+                  maxStoredGrowth,
+                  hasClerks ? "when Raft's state reaches maxraftstate"
+                            : std::format("after {} entries", maxEntriesBetweenSnapshots)));
 }
 
 // Asks the likely leader once in each timeout, until `ask` returns that it has got a reply. Now and
@@ -245,6 +249,28 @@ std::optional<Finding> Trial::awaitAnswers(const ServerSet& group) {
   if (awaitReply(group, reads)) return {};
   return say(std::format("A read of {}", keyOf(command)),
              "A leader replies to a read with its `id` and the key's `value`.");
+}
+
+// A clerk's next call waits for its last one, so each call that returns begins the wait again.
+std::optional<Finding> Trial::awaitClerks(const ServerSet& group) {
+  const ServerId node = clerksNodeOf(record());
+  if (!group.contains(node) || 2 * (group.size() - 1) <= record().servers - 1) return {};
+  for (std::uint64_t id = 1; id <= record().commands.size(); ++id) {
+    const auto hasReturned = [&] { return cluster_.requests().repliesTo(id) != 0; };
+    if (runUntil(timeouts(timeoutsToApply), hasReturned)) continue;
+    const std::string sentence = std::format("{} did not return in {} on a good network.",
+                                             textOf(clerkCallOf(record().commands[id - 1])),
+                                             spanText(timeouts(timeoutsToApply)));
+    const std::optional<ServerId> leader = leaderOf(group);
+    if (!leader)
+      return findingOf(rule::answers, now_, {}, sentence + " No server leads.",
+                       "Pass the tests of Raft first.");
+    return findingOf(
+        rule::answers, now_, {node, *leader}, sentence,
+        "A clerk tries one server after another. The leader answers when it has applied "
+        "the request, and also answers a retry of one that is applied.");
+  }
+  return {};
 }
 
 }  // namespace raft::autograder

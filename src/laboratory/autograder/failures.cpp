@@ -17,11 +17,6 @@ struct Rank {  // the lowest comes first
   auto operator<=>(const Rank&) const = default;
 };
 
-const TestCase* testNamed(const std::string& name) {
-  const auto test = std::ranges::find(allTests(), name, &TestCase::name);
-  return test == allTests().end() ? nullptr : &*test;
-}
-
 bool mayCauseAllOthers(const Finding& finding) {
   return finding.falseMessage && finding.advice != succeedOnlyWithEntries;
 }
@@ -32,6 +27,7 @@ Rank rankOf(const std::string& testName, const Finding& finding) {
   const Stage testedStage = test ? test->stage : Stage::Challenge;
   const Rule& broken = *std::ranges::find(rule::all, finding.rule, &Rule::name);
   if (broken.name == rule::protocol.name) return {testedStage, true};
+  if (test && test->isOfService()) return {testedStage, broken.name == rule::answers.name};
   if (broken.isSymptom) return {std::max(testedStage, broken.stage), true};
   // After a crash, a server that has stored too little may break any rule.
   if (testedStage == Stage::Storage && broken.stage < testedStage) return {testedStage, true};

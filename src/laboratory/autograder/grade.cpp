@@ -5,6 +5,7 @@
 #include <exception>
 #include <format>
 
+#include "autograder/assignment.h"
 #include "autograder/cases/cases.h"
 #include "autograder/failures.h"
 #include "autograder/limits.h"
@@ -17,15 +18,10 @@
 namespace raft::autograder {
 namespace {
 
-std::string partOf(Stage stage) {
-  if (stage == Stage::Challenge) return "challenge";
-  return stage == Stage::Snapshots ? "snapshots" : stage == Stage::Clients ? "clients" : "paper";
-}
-std::string partOf(const Script& script) {
+std::string partIn(const Script& script) {
   if (script.challenge) return partOf(Stage::Challenge);
-  const auto test = std::ranges::find(allTests(), script.test, &TestCase::name);
-  return test == allTests().end() || test->stage == Stage::Challenge ? "paper"
-                                                                     : partOf(test->stage);
+  const TestCase* test = testNamed(script.test);
+  return !test || test->stage == Stage::Challenge ? "paper" : partOf(test->stage);
 }
 bool isOfChallenge(const TestCase& test) { return test.stage == Stage::Challenge; }
 
@@ -67,15 +63,14 @@ std::optional<bool> solvesChallenge(const std::vector<TestResult>& results) {
 class Grader {
  public:
   explicit Grader(const Options& options)
-      : options_(options), program_(options.command, options.stop, {}, options.user) {}
+      : options_(options), program_(options.command, options.stop, {}, options.confinement) {}
 
   Report grade() {
-    profile_ = profileOf(program_, options_, std::string(chosenTests().at(0)->name));
-    const std::vector<const TestCase*> tests = chosenTests();
+    profile_ = profileOf(program_, options_, std::string(chosenTests(options_, {}).at(0)->name));
+    const std::vector<const TestCase*> tests = chosenTests(options_, profile_.announced);
     for (const TestCase* test : tests) {
-      report_.tests.push_back(
-          {std::string(test->name), partOf(test->stage), std::string(test->title)});
-      allRuns_ += runsOf(*test);
+      report_.tests.push_back(emptyResultOf(*test, options_));
+      allRuns_ += runsOf(*test, options_);
     }
     if (!hasStarted()) return finish();
     for (std::size_t i = 0; i < tests.size() && shouldContinue(); ++i)
@@ -89,8 +84,8 @@ class Grader {
     report_.solvesChallenge = solvesChallenge(report_.tests);
     // Shrinking comes last, so that it takes no time from a test.
     if (const TrialResult* first = failures_.first()) {
-      report_.failure = shrinkFailure(program_, traits(partOf(first->script)), *first,
-                                      !profile_.runsDiffer, options_);
+      report_.failure = shrinkFailure(program_, traits(partIn(first->script), first->script.test),
+                                      *first, !profile_.runsDiffer, options_);
       profile_.runsDiffer |= report_.failure->scenario.empty() && !isStopped();
     }
     return finish();
@@ -99,12 +94,12 @@ class Grader {
   Replayed replay(Script script, const std::string& text) {
     script.strict |= options_.strict;
     TestResult& result =
-        report_.tests.emplace_back(script.test, partOf(script), "The run of the file");
+        report_.tests.emplace_back(script.test, partIn(script), "The run of the file");
     profile_ = profileOf(program_, options_, script.test);
     if (!hasStarted()) return {.report = finish()};
-    const TrialResult played = profile_.processError
-                                   ? *profile_.processError
-                                   : Trial::play(program_, traits(result.part), script);
+    const TrialResult played =
+        profile_.processError ? *profile_.processError
+                              : Trial::play(program_, traits(result.part, script.test), script);
     if (isStopped()) return {.report = finish()};
     if (result.runs == 0) countRun(result, played);
     takeNotes(played);
@@ -127,11 +122,17 @@ class Grader {
   bool shouldContinue() const {
     return !isStopped() && (keepsGoing() || !failures_.shouldStopGrading());
   }
-  Traits traits(const std::string& part) const {
+  Traits traits(const std::string& part, const std::string& testName) const {
     Traits traits = profile_.traits;
     traits.paperMessages = profile_.level() == 3;
     // Only that part demands replies. Elsewhere, a program could avoid their rules by silence.
     traits.clientRules = !options_.fair || part == partOf(Stage::Clients);
+    const TestCase* test = testNamed(testName);
+    if (test && options_.isLab) traits.labPart = labPartOf(*test);
+    if (test && test->isOfService() && options_.isLab) {
+      traits.parts.snapshots = true;  // whether the Raft has a method for them or not
+      traits.parts.clerks = profile_.announced.clerks;
+    }
     return traits;
   }
 
@@ -144,23 +145,6 @@ class Grader {
       if (result.part == partOf(Stage::Challenge)) continue;
       denyPoint(result, "The servers send snapshots. Announce `snapshots` in `ready`.");
     }
-  }
-
-  bool isAnnounced(const TestCase& test) const {
-    const Parts& parts = profile_.traits.parts;
-    return test.stage == Stage::Snapshots ? parts.snapshots
-                                          : test.stage != Stage::Clients || parts.clients;
-  }
-
-  std::vector<const TestCase*> chosenTests() const {
-    const std::string& topic = options_.topic;
-    std::vector<const TestCase*> tests;
-    for (const TestCase& test : allTests()) {
-      const bool isChosen =
-          topic.empty() ? isAnnounced(test) : topic == test.name || topic == partOf(test.stage);
-      if (isChosen) tests.push_back(&test);
-    }
-    return tests;
   }
 
   void takeNotes(const TrialResult& played) {
@@ -222,27 +206,19 @@ class Grader {
     return std::move(report_);
   }
 
-  // The number of cluster sizes for each seed. Seeds alternate between 3, 4 and 5 servers; with
-  // fewer than three seeds, each runs all three sizes.
-  std::uint64_t sizesOf(const TestCase& test) const {
-    return test.servers == 0 && options_.lastSeed - options_.firstSeed < 2 ? 3 : 1;
-  }
-  std::uint64_t runsOf(const TestCase& test) const {
-    return (options_.lastSeed - options_.firstSeed + 1) * sizesOf(test);
-  }
   TrialResult play(const TestCase& test, std::uint64_t number, const Traits& traits) {
-    const std::uint64_t seed = options_.firstSeed + number / sizesOf(test);
-    const auto size = static_cast<std::uint32_t>(3 + (seed % 3 + 2 + number % sizesOf(test)) % 3);
+    const auto [seed, servers] = runOf(test, options_, number);
     Script script = scriptFor(std::string(test.name), isOfChallenge(test),
-                              test.servers != 0 ? test.servers : size, seed, traits);
+                              servers + (traits.parts.hasClerks() ? 1 : 0), seed, traits);
     script.strict = options_.strict;
     return Trial::play(program_, traits, script, test.run);
   }
 
+  std::string whyUnannounced(const TestCase& test) const {
+    return whyNotAnnounced(test, profile_.announced, options_.isLab);
+  }
   std::string whySkipped(const TestCase& test) const {
-    if (!isAnnounced(test)) {
-      return std::format("The program does not announce `{}` in `ready`.", partOf(test.stage));
-    }
+    if (std::string why = whyUnannounced(test); !why.empty()) return why;
     if (test.needs == TestCase::Needs::Roles && !profile_.reportsRoles) {
       return "It needs the `role` in `state`.";
     }
@@ -257,11 +233,12 @@ class Grader {
   }
 
   void run(const TestCase& test, TestResult& result) {
-    const std::uint64_t before = std::exchange(runsDone_, runsDone_ + runsOf(test));
+    const std::uint64_t runs = runsOf(test, options_);
+    const std::uint64_t before = std::exchange(runsDone_, runsDone_ + runs);
     result.note = whySkipped(test);
     if (!result.note.empty()) {
       result.outcome = Outcome::Skipped;
-      if (options_.fair && isAnnounced(test)) denyPoint(result, result.note);
+      if (options_.fair && whyUnannounced(test).empty()) denyPoint(result, result.note);
       return;
     }
     report_.lastTest = result.name;
@@ -275,7 +252,7 @@ class Grader {
     std::atomic<bool> anyHasHung = false;  // includes a run that `take` has not reached yet
     const auto startsNoMore = [&] { return anyHasHung || isEnough(); };
     using Done = std::variant<TrialResult, std::exception_ptr>;
-    const auto work = [&, traits = traits(result.part)](std::uint64_t number) -> Done {
+    const auto work = [&, traits = traits(result.part, result.name)](std::uint64_t number) -> Done {
       try {
         TrialResult played = play(test, number, traits);
         if (played.hasHung()) anyHasHung = true;
@@ -296,9 +273,9 @@ class Grader {
       if (played.record.finding) failures_.add(std::move(played));
       if (options_.progress) options_.progress(result.name, before + number + 1, allRuns_);
     };
-    scenario::inOrder(0, runsOf(test) - 1, options_.threads, startsNoMore, work, take);
+    scenario::inOrder(0, runs - 1, options_.threads, startsNoMore, work, take);
     if (error) std::rethrow_exception(error);
-    if (result.runs < runsOf(test)) return;
+    if (result.runs < runs) return;
     concludeTest(result, "Its fault took effect in none of its runs. Try more seeds.");
     denyPoint(result, withheld);
   }
@@ -316,18 +293,6 @@ class Grader {
 };
 
 }  // namespace
-
-std::vector<std::string> topics() {
-  std::vector<std::string> words = testNames();
-  words.insert(words.begin(), {"challenge", "paper", "snapshots", "clients"});
-  return words;
-}
-
-std::vector<std::string> testNames() {
-  std::vector<std::string> names;
-  for (const TestCase& test : allTests()) names.emplace_back(test.name);
-  return names;
-}
 
 Report grade(const Options& options) { return Grader(options).grade(); }
 

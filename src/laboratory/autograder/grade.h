@@ -14,13 +14,14 @@ namespace raft::autograder {
 
 inline constexpr std::uint64_t defaultSeeds = 12;
 
-// The words for Options::topic: the parts, such as "challenge", then the name of each test.
+// The words for Options::topics: the parts, such as "challenge", then the name of each test.
 std::vector<std::string> topics();
 std::vector<std::string> testNames();
 
 struct Options {
   std::vector<std::string> command = {};  // the program and its arguments
-  std::string topic = {};                 // one of topics(); empty: all tests
+  std::vector<std::string> topics = {};   // of topics(); empty: all tests
+  std::vector<std::uint32_t> sizes = {};  // of the clusters; empty: each test's own
   std::uint64_t firstSeed = 1;
   std::uint64_t lastSeed = defaultSeeds;
   std::optional<Duration> longestTimeout = {};  // overrides the election timeout in `ready`
@@ -29,9 +30,10 @@ struct Options {
   // Called one at a time, with a test's name or "shrinking", and the runs done of all.
   std::function<void(const std::string& doing, std::uint64_t done, std::uint64_t all)> progress =
       {};
-  bool keepGoing = false;         // runs all tests, also after a failure in the challenge
-  bool strict = false;            // a note fails
-  std::optional<User> user = {};  // runs the program; requires that the grader is root
+  bool keepGoing = false;  // runs all tests, also after a failure in the challenge
+  bool strict = false;     // a note fails
+  Confinement confinement = {};
+  bool isLab = false;  // the program is the adapter of grading/mit/
   // Reporting less earns no more: a test passes only with the whole state, and no other optional
   // report or assumption changes its rules.
   bool fair = false;
@@ -47,9 +49,11 @@ enum class Outcome : std::uint8_t {
 };
 
 struct TestResult {
-  std::string name;   // "split-vote"
-  std::string part;   // "challenge", "paper", "snapshots" or "clients"
-  std::string title;  // "A leader is elected after a split vote"
+  std::string name;          // "split-vote"
+  std::string part;          // such as "challenge" or "paper"
+  std::string title;         // "A leader is elected after a split vote"
+  std::string labPart = {};  // such as "A"; empty unless the program is an MIT lab
+  bool isExtra = false;      // its part is optional, and no topic has chosen it
   Outcome outcome = Outcome::NotRun;
   std::uint64_t runs = 0;
   std::uint64_t tookEffect = 0;         // the runs that produced the situation that it tests
@@ -86,13 +90,16 @@ struct Report {
 // Runs the tests. Throws std::system_error if the system gives no temporary folder or thread.
 Report grade(const Options& options);
 
+// The tests of a program that cannot be built.
+std::vector<TestResult> testsNotRun(const Options& options);
+
 struct Replayed {
   std::vector<scenario::Mistake> mistakes = {};  // if the file has any, nothing else is set
   Report report = {};                            // with one test, and the file as its scenario
   Record record = {};                            // also of a run that passes
 };
 
-// Plays the text of Failure::scenario. Ignores the topic and the seeds.
+// Plays the text of Failure::scenario. Ignores the topics and the seeds.
 Replayed replay(const Options& options, const std::string& text);
 
 }  // namespace raft::autograder

@@ -9,6 +9,8 @@ namespace raft::autograder {
 // The cluster and its virtual time.
 
 inline constexpr std::uint32_t maxServers = 9;
+inline constexpr std::uint32_t smallestCluster = 3;  // of the tests
+inline constexpr std::uint32_t largestCluster = 7;
 inline constexpr std::chrono::milliseconds maxElectionTimeout = std::chrono::minutes(10);
 inline constexpr std::chrono::days maxScriptLength{30};  // for a replayed file
 inline constexpr std::chrono::days simulatedHorizon{365};
@@ -90,6 +92,7 @@ inline constexpr std::size_t maxPageLogEntries = 2'000;     // per log
 inline constexpr std::size_t maxPagePrintedLines = 10;      // per step
 
 static_assert(maxServers <= 9, "the story expects one digit in a server's name");
+static_assert(largestCluster < maxServers, "the clerks of a key-value lab need a further node");
 static_assert(timeoutsToStayLeader < timeoutsToElect, "a leader may be deposed, and replaced");
 static_assert(timeoutsToElect < timeoutsToApply, "a command may need an election first");
 static_assert(maxScriptLength + maxElectionTimeout * timeoutsToApply < simulatedHorizon,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "autograder/assignment.h"
 #include "autograder/clocks.h"
 #include "autograder/shrink.h"
 #include "autograder/stall.h"
@@ -74,9 +75,13 @@ Script scriptFor(const std::string& test, bool challenge, std::uint32_t servers,
   return emptyScript(test, challenge, servers, seed, traits.timeout * latency / 300);
 }
 
-Profile profileOf(Program& program, const Options& options, const std::string& test) {
+Profile profileOf(Program& program, const Options& options, const std::string& name) {
   Profile profile;
   Traits& traits = profile.traits;
+  const TestCase* named = testNamed(name);
+  if (named && named->isOfService()) named = &allTests().front();  // these runs have no clerks
+  const std::string test(named ? named->name : name);
+  if (named && options.isLab) traits.labPart = labPartOf(*named);
   const auto play = [&](const std::function<bool(Trial&)>& how) {
     TrialResult played =
         Trial::play(program, traits, scriptFor(test, true, 3, options.firstSeed, traits), how);
@@ -90,7 +95,8 @@ Profile profileOf(Program& program, const Options& options, const std::string& t
   if (!options.longestTimeout) traits.timeout = ready.longestTimeout.value_or(traits.timeout);
   traits.paperMessages = ready.paperMessages && !options.fair;
   traits.orderedLinks = ready.orderedLinks && !options.fair;
-  traits.parts = ready.parts;
+  profile.announced = ready.parts;
+  traits.parts = {.snapshots = ready.parts.snapshots, .clients = ready.parts.clients};
   traits.tick = tickFor(program, traits, start.record);
   const TrialResult first = play(electAndPropose);
   profile.formatError = first.formatError;

@@ -9,7 +9,8 @@
 namespace raft::autograder {
 
 struct Profile {
-  Traits traits = {};
+  Traits traits = {};  // for the tests of Raft, which have no clerks
+  Parts announced = {};
   bool reportsState = false;
   bool reportsRoles = false;
   bool runsDiffer = false;       // two runs of one seed gave different output
@@ -23,9 +24,9 @@ struct Profile {
   }
 };
 
-// Starts the program to read its `ready`, and plays one short run twice. `test` names these runs.
+// Starts the program to read its `ready`, and plays one short run twice. They get this `name`.
 // If they differ or end in silence, tries whether it reads the real clock.
-Profile profileOf(Program& program, const Options& options, const std::string& test);
+Profile profileOf(Program& program, const Options& options, const std::string& name);
 
 // A run without steps. Its links take 2 to 5 ms, by the seed.
 Script scriptFor(const std::string& test, bool challenge, std::uint32_t servers, std::uint64_t seed,

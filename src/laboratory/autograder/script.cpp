@@ -7,6 +7,7 @@
 #include "autograder/limits.h"
 #include "autograder/record.h"
 #include "autograder/words.h"
+#include "raft/fields.h"
 #include "scenario/language/form.h"
 #include "scenario/language/print.h"
 #include "scenario/yaml.h"
@@ -17,10 +18,15 @@ namespace {
 using scenario::Mistakes;
 using scenario::Value;
 
-const std::vector<std::string> demandWords = {"a leader",      "a stable leader",  "a command",
-                                              "progress",      "the last command", "few messages",
-                                              "a small store", "answers"};
-const std::vector<std::string> requestWords = {"read", "retry"};
+template <class Enum>
+std::vector<std::string> wordsOf(auto... words) {
+  static_assert(sizeof...(words) == enumeratorCount<Enum>);
+  return {std::string(words)...};
+}
+const auto demandWords =
+    wordsOf<Demand>("a leader", "a stable leader", "a command", "progress", "the last command",
+                    "few messages", "a small store", "answers");
+const auto requestWords = wordsOf<Request::Kind>("read", "retry");
 const std::vector<std::string> scriptKeys = {"title",   "about", "servers", "seed",
                                              "network", "steps", "until",   "grader"};
 const std::vector<std::string> scriptStepKeys = {

@@ -40,6 +40,7 @@ Script shrinkScript(Program& program, const Traits& traits, const TrialResult& p
     // With other links it would be a different test, and a cluster needs three servers.
     const sim::WorldSettings& world = candidate.world;
     if (world.link != script.scenario.world.link || world.servers < 3) return {};
+    if (traits.parts.hasClerks() && world.servers != script.scenario.world.servers) return {};
     Script variant = script;
     variant.scenario = candidate;
     const TrialResult again = Trial::play(program, traits, variant);

@@ -210,8 +210,8 @@ void Trial::partition(const std::vector<ServerSet>& groups) {
   act(std::move(action));
 }
 
-void Trial::cut(ServerId from, ServerId to) {
-  act(scenario::Cut{.arrows = {{targetsOf({from}), targetsOf({to})}}});
+void Trial::cutAll(const ServerSet& from, const ServerSet& to) {
+  act(scenario::Cut{.arrows = {{targetsOf(from), targetsOf(to)}}});
 }
 
 void Trial::heal() { act(scenario::Heal{}); }

@@ -72,7 +72,8 @@ class Trial {
   void crashInStep(ServerId server, std::size_t lines);  // only the first `lines` take effect
   void restart(const ServerSet& servers);
   void partition(const std::vector<ServerSet>& groups);  // each other server is alone
-  void cut(ServerId from, ServerId to);
+  void cut(ServerId from, ServerId to) { cutAll({from}, {to}); }
+  void cutAll(const ServerSet& from, const ServerSet& to);
   void heal();
   void changeLinks(const scenario::LinkPatch& patch);
   void restoreLinks();
@@ -98,6 +99,7 @@ class Trial {
   std::optional<Finding> awaitFewMessages(const ServerSet& group);
   std::optional<Finding> awaitSmallStore(const ServerSet& group);
   std::optional<Finding> awaitAnswers(const ServerSet& group);
+  std::optional<Finding> awaitClerks(const ServerSet& group);
   bool awaitReply(const ServerSet& group, const std::function<bool(ServerId)>& ask);
 
   // liveness.cpp

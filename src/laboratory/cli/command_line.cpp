@@ -62,9 +62,11 @@ std::string contradiction(const CLI::App& app) {
   }
   if (app.get_name() == "grade") {
     groups.push_back({"--watch", "--new", "--replay", "--topic"});
-    for (const char* flag : {"--topic", "--seeds"}) groups.push_back({"--new", "--replay", flag});
-    for (const char* flag : {"--html", "--junit", "--json", "--election-timeout", "--keep-going",
-                             "--strict", "--time", "--user", "--gradescope", "--fair"}) {
+    for (const char* flag : {"--topic", "--seeds", "--servers"})
+      groups.push_back({"--new", "--replay", flag});
+    for (const char* flag :
+         {"--html", "--junit", "--json", "--election-timeout", "--keep-going", "--strict", "--time",
+          "--user", "--gradescope", "--fair", "--sandbox", "--skeleton"}) {
       groups.push_back({"--new", flag});
     }
   }

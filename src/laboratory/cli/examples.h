@@ -143,13 +143,14 @@ inline constexpr const char* gradeExamples = R"(
   raftlab grade --new python                writes my_raft.py and raftlab.py
   raftlab grade -- python3 my_raft.py       all tests, and one failure
   raftlab grade 6.5840                      a directory with the Go lab of MIT 6.5840
+  raftlab grade --topic A,B 6.5840          two of its parts
   raftlab grade --watch split-vote -- python3 my_raft.py
   raftlab grade --topic challenge --seeds 1..100 -- ./my-raft
   raftlab grade --replay failure.yaml --html failure.html -- python3 my_raft.py
   raftlab grade --keep-going --junit results.xml -- node my_raft.js
 
-The grader starts the program once for each server, and writes a failure to failure.yaml. It is not
-a sandbox: the program has your privileges. More: docs/grading.md. Exit codes: 0 passed, 1 failed,
+The grader starts the program once for each server, and writes a failure to failure.yaml. Without
+--sandbox, the program has your privileges. More: docs/grading.md. Exit codes: 0 passed, 1 failed,
 2 a bad file or flag, or a program that does not start, 3 inconclusive, 130 interrupted.)";
 
 // The program raftlab-server has the flags of the next eight.

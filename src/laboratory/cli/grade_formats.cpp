@@ -1,4 +1,5 @@
 // The results of `raftlab grade` for programs: JSON, JUnit's XML and Gradescope's JSON.
+#include <algorithm>
 #include <chrono>
 #include <format>
 
@@ -31,6 +32,7 @@ int pointsOf(const autograder::TestResult& test) {
 Json testAsJson(const autograder::TestResult& test) {
   return {{"name", test.name},
           {"part", test.part},
+          {"labPart", textOrNull(test.labPart)},
           {"title", test.title},
           {"outcome", outcomeWord(test.outcome)},
           {"runs", test.runs},
@@ -73,9 +75,10 @@ std::string asciiTextOf(const Json& json) {
 // Why a test has no point. Empty if it has passed.
 std::string feedbackOn(const autograder::TestResult& test, const Graded& graded) {
   if (test.finding) {
-    return std::format("{}\nTo repeat it, grade with --topic {} --seeds {}{}\n",
+    return std::format("{}\nTo repeat it, grade with --topic {} --seeds {}{}{}\n",
                        findingText(*test.finding, {}), test.name, test.seed,
-                       graded.fair ? " --fair" : "");
+                       graded.fair ? " --fair" : "",
+                       graded.sizes.empty() ? "" : " --servers " + graded.sizes);
   }
   if (test.outcome != autograder::Outcome::NotRun || !test.note.empty()) return test.note;
   if (graded.report.interrupted) return "Not run, because grading was interrupted.";
@@ -180,6 +183,9 @@ std::string gradedAsJson(const Graded& graded, const Options& options) {
   const Seeds seeds = seedsToGrade(options);
   Json tests = Json::array();
   for (const autograder::TestResult& test : report.tests) tests.push_back(testAsJson(test));
+  Json parts = Json::array();
+  for (const PartScore& each : scoresOf(report))
+    parts.push_back({{"name", each.name}, {"points", each.points}, {"maxPoints", each.maxPoints}});
   std::vector<std::string> notes = report.notes;
   if (std::string why = strictSentence(graded); !why.empty()) notes.push_back(std::move(why));
   notes.insert(notes.end(), graded.fileNotes.begin(), graded.fileNotes.end());
@@ -193,7 +199,9 @@ std::string gradedAsJson(const Graded& graded, const Options& options) {
       {"cannotStart", report.cannotStart ? findingAsJson(*report.cannotStart) : Json()},
       {"notes", notes},
       {"points", countOf(report, autograder::Outcome::Passed)},
-      {"maxPoints", report.tests.size()}};
+      {"maxPoints", report.tests.size()},
+      {"requiredPoints", std::ranges::count(report.tests, false, &autograder::TestResult::isExtra)},
+      {"parts", parts}};
   return asciiTextOf(out);
 }
 
@@ -202,11 +210,13 @@ std::string gradedForGradescope(const Graded& graded) {
   const autograder::Report& report = graded.report;
   Json tests = Json::array();
   for (const autograder::TestResult& test : report.tests) {
+    Json tags = Json::array({test.part});
+    if (scoredPartOf(test) != test.part) tags.push_back(test.labPart);
     tests.push_back({{"name", test.name + ": " + test.title},
                      {"score", pointsOf(test)},
                      {"max_score", 1},
                      {"output", feedbackOn(test, graded)},
-                     {"tags", Json::array({test.part})}});
+                     {"tags", tags}});
   }
   const Json extra = {{"verdict", gradeWord(gradeOf(graded))},
                       {"level", report.cannotStart ? Json() : Json(report.level)}};

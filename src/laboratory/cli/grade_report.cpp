@@ -59,9 +59,18 @@ std::string inColourOf(autograder::Outcome outcome, const std::string& text, con
   return outcome == autograder::Outcome::Skipped ? style.faint(text) : style.bold(text);
 }
 
-std::string headingOf(const std::string& part) {
-  if (part == "snapshots") return "Snapshots (§7)";
-  return part == "clients" ? "Clients (§8)" : "The " + part;
+bool isOfLab(const autograder::Report& report) {
+  return std::ranges::any_of(report.tests,
+                             [](const TestResult& each) { return !each.labPart.empty(); });
+}
+
+std::string headingOf(const PartScore& part, bool isLab) {
+  if (part.name == "clients") return "Clients (§8)";
+  if (isLab)
+    return std::format("Part {}: {} of {}", part.name, part.points,
+                       text::counted(part.maxPoints, "point"));
+  if (part.name == "snapshots") return "Snapshots (§7)";
+  return part.name.starts_with("kv") ? "Part " + part.name : "The " + part.name;
 }
 
 std::string notRunText(const autograder::Report& report, const Options& options) {
@@ -86,10 +95,15 @@ std::string testsText(const autograder::Report& report, const Options& options) 
   }
   const std::size_t indent = words + names + 6;
   std::string out;
-  std::string part;
+  const std::vector<PartScore> parts = scoresOf(report);
+  const auto partOf = [&](const TestResult& test) {
+    return std::ranges::find(parts, scoredPartOf(test), &PartScore::name);
+  };
+  std::ranges::stable_sort(tests, {}, partOf);
+  auto part = parts.end();
   for (const TestResult& test : tests) {
-    if (std::exchange(part, test.part) != test.part) {
-      out += options.style().bold(oneLine(headingOf(part), options)) + "\n";
+    if (std::exchange(part, partOf(test)) != partOf(test)) {
+      out += options.style().bold(oneLine(headingOf(*part, isOfLab(report)), options)) + "\n";
     }
     const std::string word = std::format("{:{}}", outcomeWord(test.outcome), words);
     const std::string head =
@@ -123,7 +137,7 @@ std::string tallyText(const Graded& graded, const Options& options) {
 }
 
 std::string challengeText(const autograder::Report& report, const Options& options) {
-  if (!report.solvesChallenge.value_or(false)) return {};
+  if (!report.solvesChallenge.value_or(false) || isOfLab(report)) return {};
   std::string out = "Your program solves the challenge.";
   if (report.failure && report.failure->record.finding &&
       !report.failure->record.finding->section.empty()) {
@@ -144,6 +158,7 @@ std::string nextStepsSentence(const autograder::Report& report, const Options& o
   std::string out = "Next, try more seeds";
   if (seeds.last - seeds.first + 1 < 100) out += ", such as --seeds 1..100";
   out += ": they find rarer mistakes.";
+  if (isOfLab(report)) return out;  // the adapter's remarks name the parts that it lacks
   std::string parts = lacks("snapshots") ? "snapshots (§7)" : "";
   if (lacks("clients")) {
     parts += parts.empty() ? "" : ", and ";
@@ -154,16 +169,16 @@ std::string nextStepsSentence(const autograder::Report& report, const Options& o
 
 // What a pass has shown, and what it has not. Only whole parts show something.
 std::string passText(const autograder::Report& report, const Options& options) {
-  const bool ranPaper = options.topic.empty() || options.topic == "paper";
+  const bool ranPaper = options.topics.empty() || std::ranges::contains(options.topics, "paper");
   if (!options.replay.empty() || !options.watch.empty() ||
-      (!ranPaper && options.topic != "challenge"))
+      (!ranPaper && !std::ranges::contains(options.topics, "challenge")))
     return {};
   std::string out;
   if (ranPaper) {
     out = boldParagraph(
         std::format(
             "{} keeps the rules of Figure 2 in these runs, as far as level {} shows them{}.",
-            options.topic.empty() ? "It" : "Your program", report.level,
+            options.topics.empty() && !isOfLab(report) ? "It" : "Your program", report.level,
             report.notes.empty() ? "" : ", and apart from the notes above"),
         options);
   }

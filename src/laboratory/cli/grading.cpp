@@ -3,10 +3,8 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstdlib>
 #include <filesystem>
 #include <format>
-#include <sstream>
 #include <system_error>
 
 #include <unistd.h>
@@ -48,16 +46,18 @@ void noteTimeLimit(autograder::Report& report, Duration limit) {
 
 autograder::Options graderOptions(const Options& options, Progress& progress) {
   const Seeds seeds = seedsToGrade(options);
-  autograder::Options out = {.command = options.command,
-                             .topic = options.watch.empty() ? options.topic : options.watch,
-                             .firstSeed = seeds.first,
-                             .lastSeed = seeds.last,
-                             .threads = check::cores(),
-                             .stop = interrupted,
-                             .keepGoing = options.keepGoing,
-                             .strict = options.strict,
-                             .fair = options.fair,
-                             .keepsPassedRun = !options.watch.empty()};
+  autograder::Options out = {
+      .command = options.command,
+      .topics = options.watch.empty() ? options.topics : std::vector{options.watch},
+      .sizes = options.sizes,
+      .firstSeed = seeds.first,
+      .lastSeed = seeds.last,
+      .threads = check::cores(),
+      .stop = interrupted,
+      .keepGoing = options.keepGoing,
+      .strict = options.strict,
+      .fair = options.fair,
+      .keepsPassedRun = !options.watch.empty()};
   if (options.electionTimeout) out.longestTimeout = options.electionTimeout->most;
   if (options.time) {
     using Clock = std::chrono::steady_clock;
@@ -75,19 +75,26 @@ autograder::Options graderOptions(const Options& options, Progress& progress) {
 bool namesDirectory(const std::vector<std::string>& command) {
   std::error_code error;
   if (command.size() != 1 || !std::filesystem::is_directory(command[0], error)) return false;
-  const char* path = std::getenv("PATH");  // NOLINT(concurrency-mt-unsafe): no thread sets one
-  if (command[0].contains('/') || path == nullptr) return true;
-  std::istringstream folders(path);
-  for (std::string each; std::getline(folders, each, ':');) {
-    const std::filesystem::path file = std::filesystem::path(each) / command[0];
-    if (std::filesystem::is_regular_file(file, error) && access(file.c_str(), X_OK) == 0)
-      return false;
+  return command[0].contains('/') || findInPath(command[0]).empty();
+}
+
+// Prints what is wrong.
+bool hasDirectoriesForFlags(const Options& options) {
+  std::error_code error;
+  const bool hasSkeleton = !options.skeleton.empty();
+  if (hasSkeleton && !std::filesystem::is_directory(options.skeleton, error)) {
+    refuse("--skeleton: {} is no directory: expected the course's code",
+           printable(options.skeleton));
+    return false;
   }
-  return true;
+  if ((!hasSkeleton && !options.sandbox) || namesDirectory(options.command)) return true;
+  refuse("{} needs a directory as the program, and {} is none",
+         hasSkeleton ? "--skeleton" : "--sandbox", printable(options.command[0]));
+  return false;
 }
 
 // If the program is a directory, it builds that first, and sets `remarks`.
-autograder::Replayed buildAndRun(autograder::Options grader,
+autograder::Replayed buildAndRun(const Options& options, autograder::Options grader,
                                  const std::optional<std::string>& replayed, Progress& progress,
                                  std::vector<std::string>& remarks) {
   std::optional<autograder::TempFolder> scratch;
@@ -97,11 +104,14 @@ autograder::Replayed buildAndRun(autograder::Options grader,
       progress.say("building; the first time, that may take a minute");
       return grader.stop();
     };
-    Built built = buildDirectory(grader.command[0], scratch.emplace(grader.user), builder);
+    grader.isLab = isLab(options);
+    Built built = buildDirectory(options, scratch.emplace(grader.confinement), builder);
     if (interrupted()) return {.report = {.interrupted = true}};
-    if (built.failure) return {.report = {.cannotStart = built.failure}};
+    if (built.failure)
+      return {.report = {.cannotStart = built.failure, .tests = autograder::testsNotRun(grader)}};
     grader.command = std::move(built.command);
-    grader.fair &= !built.isLab;  // the adapter decides what a lab reports
+    grader.confinement = std::move(built.confinement);
+    grader.fair &= !grader.isLab;  // the adapter then reports the same of each lab
     remarks = std::move(built.remarks);
   }
   if (replayed) return autograder::replay(grader, *replayed);
@@ -116,12 +126,13 @@ autograder::Replayed runGrader(const Options& options, const std::optional<std::
                                std::vector<std::string>& remarks) {
   Progress progress;
   autograder::Options grader = graderOptions(options, progress);
-  grader.user = user;
+  grader.confinement.user = user;
   autograder::Replayed out;
   try {
-    out = buildAndRun(grader, replayed, progress, remarks);
+    out = buildAndRun(options, grader, replayed, progress, remarks);
   } catch (const std::system_error& error) {
     if (error.code() == std::errc::resource_unavailable_try_again) throw;  // catchLackOfMemory()
+    out.report.tests = autograder::testsNotRun(grader);
     out.report.cannotStart = {
         .rule = "protocol",
         .sentence = std::format("The servers get no temporary directories: {}.", error.what()),
@@ -137,6 +148,8 @@ autograder::Replayed runGrader(const Options& options, const std::optional<std::
 std::string commandWith(std::vector<std::string> words, const Options& options) {
   words.insert(words.begin(), {options.invoked, "grade"});
   if (!options.user.empty()) words.insert(words.end(), {"--user", options.user});
+  if (options.sandbox) words.emplace_back("--sandbox");
+  if (!options.skeleton.empty()) words.insert(words.end(), {"--skeleton", options.skeleton});
   if (options.strict) words.emplace_back("--strict");
   if (options.fair) words.emplace_back("--fair");
   if (options.electionTimeout) {
@@ -169,7 +182,9 @@ void explainFailure(const autograder::Failure& failure, Graded& graded, const Op
     graded.repeat = commandWith({"--replay", graded.file, "--html", page}, options);
   } else {
     const std::string seed = std::to_string(failure.record.seed);
-    graded.repeat = commandWith({"--topic", failure.test, "--seeds", seed}, options);
+    std::vector<std::string> words = {"--topic", failure.test, "--seeds", seed};
+    if (!graded.sizes.empty()) words.insert(words.end(), {"--servers", graded.sizes});
+    graded.repeat = commandWith(words, options);
   }
 }
 
@@ -231,7 +246,13 @@ Grade gradeOfTests(const autograder::Report& report) {
   if (report.interrupted) return Grade::Interrupted;
   if (report.cannotStart) return Grade::CannotStart;
   if (report.failure || has(autograder::Outcome::Failed)) return Grade::Failed;
-  const bool isOpen = has(autograder::Outcome::Inconclusive) || has(autograder::Outcome::NotRun);
+  // An optional part has tests only if the program has it, or if a topic has asked for it.
+  const auto isLacking = [](const autograder::TestResult& test) {
+    return test.outcome == autograder::Outcome::Skipped && test.part != "challenge" &&
+           test.part != "paper";
+  };
+  const bool isOpen = has(autograder::Outcome::Inconclusive) || has(autograder::Outcome::NotRun) ||
+                      std::ranges::any_of(report.tests, isLacking);
   return isOpen || !has(autograder::Outcome::Passed) ? Grade::Inconclusive : Grade::Passed;
 }
 
@@ -246,6 +267,21 @@ bool failsByNotesAlone(const Graded& graded) {
 std::uint64_t countOf(const autograder::Report& report, autograder::Outcome outcome) {
   return static_cast<std::uint64_t>(
       std::ranges::count(report.tests, outcome, &autograder::TestResult::outcome));
+}
+
+const std::string& scoredPartOf(const autograder::TestResult& test) {
+  return test.labPart.empty() ? test.part : test.labPart;
+}
+
+std::vector<PartScore> scoresOf(const autograder::Report& report) {
+  std::vector<PartScore> scores;
+  for (const autograder::TestResult& test : report.tests) {
+    auto score = std::ranges::find(scores, scoredPartOf(test), &PartScore::name);
+    if (score == scores.end()) score = scores.insert(score, {scoredPartOf(test)});
+    score->points += test.outcome == autograder::Outcome::Passed ? 1 : 0;
+    ++score->maxPoints;
+  }
+  return scores;
 }
 
 Grade gradeOf(const Graded& graded) {
@@ -271,13 +307,16 @@ int grade(const Options& options) {
   }
   const auto user = options.user.empty() ? std::nullopt : userToRunAs(options.user);
   if (!options.user.empty() && !user) return exitBadInput;
-  if (!outputsAreFree(options)) return exitBadInput;
+  if (!hasDirectoriesForFlags(options) || !outputsAreFree(options)) return exitBadInput;
+  if (options.sandbox && !canStartSandbox(user)) return exitBadInput;
   std::optional<std::string> text;
   if (!options.replay.empty()) {
     text = readFile(options.replay, mostOfAScenario);
     if (!text) return exitBadInput;
   }
   Graded graded = {.strict = options.strict, .fair = options.fair};
+  for (const std::uint32_t size : options.sizes)
+    graded.sizes += std::format("{}{}", graded.sizes.empty() ? "" : ",", size);
   autograder::Replayed ran = runGrader(options, text, user, graded.fileNotes);
   if (!ran.mistakes.empty()) {
     printError(mistakesText(options.replay, text.value_or(""), ran.mistakes));

@@ -16,6 +16,7 @@ struct Graded {
   autograder::Report report = {};
   bool strict = false;                      // a note of the report fails
   bool fair = false;                        // Options::fair
+  std::string sizes = {};                   // the value of --servers
   std::vector<std::string> fileNotes = {};  // about files and the build; --strict allows them
   // The next three belong to the report's failure, and are empty without one.
   std::vector<autograder::StoryLine> events = {};
@@ -26,11 +27,20 @@ struct Graded {
 
 enum class Grade : std::uint8_t { Passed, Failed, CannotStart, Inconclusive, Interrupted };
 
-// Skipped tests do not prevent a pass, but at least one test must have passed.
+// A skipped test prevents a pass only in an optional part, but at least one test must have passed.
 Grade gradeOf(const Graded& graded);
 // Why the grade is Failed although no test has failed, as a sentence. Otherwise empty.
 std::string strictSentence(const Graded& graded);
 std::uint64_t countOf(const autograder::Report& report, autograder::Outcome outcome);
+// The points of a part, in the words of MIT's labs if the program is one.
+struct PartScore {
+  std::string name;
+  std::uint64_t points = 0;
+  std::uint64_t maxPoints = 0;
+};
+const std::string& scoredPartOf(const autograder::TestResult& test);
+std::vector<PartScore> scoresOf(
+    const autograder::Report& report);  // in the order of their first tests
 // The seeds of each test.
 Seeds seedsToGrade(const Options& options);
 
@@ -62,13 +72,29 @@ std::string writeOwnFile(std::string text, std::string_view stem, std::string_vi
 struct Built {
   std::optional<autograder::Finding> failure = {};  // if it is set, nothing else is
   std::vector<std::string> command = {};
-  bool isLab = false;                     // of MIT 6.5840
-  std::vector<std::string> remarks = {};  // what the adapter has found out
+  autograder::Confinement confinement = {};  // for the command
+  std::vector<std::string> remarks = {};     // what the adapter has found out
 };
+// Whether the program is an MIT lab. Requires that the options name a directory.
+bool isLab(const Options& options);
 // Builds it in `scratch`, as the user of `grader`. It only reads the directory. Throws
 // std::system_error.
-Built buildDirectory(const std::filesystem::path& directory, const autograder::TempFolder& scratch,
+Built buildDirectory(const Options& options, const autograder::TempFolder& scratch,
                      const autograder::Options& grader);
+
+// grade_sandbox.cpp
+
+// What a sandbox has besides the system's programs.
+struct SandboxFiles {
+  std::vector<std::filesystem::path> readable = {};
+  std::vector<std::filesystem::path> writable = {};  // the first is its home
+};
+// For Confinement::sandbox. With `changesUser`, the first command in it may do that.
+std::vector<std::string> sandboxCommand(const SandboxFiles& files, bool changesUser);
+// Prints why no sandbox starts on this machine, and the way out.
+bool canStartSandbox(const std::optional<autograder::User>& user);
+// Empty if PATH has no such program.
+std::filesystem::path findInPath(const std::string& program);
 
 // grade_report.cpp
 

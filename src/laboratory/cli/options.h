@@ -61,7 +61,9 @@ struct Options {
 
   std::vector<std::string> command = {};  // the program to grade, and its arguments
   std::string language = {};              // of a new program; empty: none is wanted
-  std::string topic = {};                 // one of autograder::topics(); empty: all tests
+  std::vector<std::string> topics = {};   // of autograder::topics(); empty: all tests
+  std::vector<std::uint32_t> sizes = {};  // of the graded clusters; empty: the usual ones
+  std::string skeleton = {};              // the teacher's copy of an MIT lab; empty: none
   std::string watch = {};                 // the test to run and show; empty: none
   std::string replay = {};                // the file of a failure; empty: the tests run
   std::string junit = {};                 // a file for the results; empty: none
@@ -71,6 +73,7 @@ struct Options {
   bool keepGoing = false;  // all tests run, also after a failure
   bool strict = false;     // a note of the grader fails
   bool fair = false;       // reporting less earns no more points
+  bool sandbox = false;    // the program sees only its own files
 
   explore::Bounds bounds = {};
   std::string goal = {};  // a condition at which a search ends; empty: none

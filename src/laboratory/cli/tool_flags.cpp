@@ -1,5 +1,7 @@
 // The subcommands that grade, find bugs, measure and run a store, with their flags.
 #include <format>
+#include <ranges>
+#include <set>
 
 #include "autograder/grade.h"
 #include "cli/examples.h"
@@ -29,10 +31,30 @@ const Choices<std::string> languages = {{"python", "python"}, {"javascript", "ja
                                         {"cpp", "cpp"},       {"c++", "cpp"},
                                         {"go", "go"},         {"java", "java"}};
 
-Choices<std::string> gradeTopics() {
-  Choices<std::string> out;
-  for (const std::string& topic : autograder::topics()) out.emplace_back(topic, topic);
-  return out;
+scenario::Parsed<std::vector<std::string>> parseTopics(const std::string& list) {
+  const std::vector<std::string> known = autograder::topics();
+  std::vector<std::string> topics;
+  for (const auto each : std::views::split(list, ',')) {
+    const std::string& word = topics.emplace_back(text::trimmed(std::string_view(each)));
+    if (std::ranges::contains(known, word)) continue;
+    return Wrong("unknown value '{}'{}", word,
+                 scenario::suggestion(word, known, scenario::orList(known)));
+  }
+  return {topics};
+}
+
+scenario::Parsed<std::vector<std::uint32_t>> parseSizes(const std::string& list) {
+  using autograder::largestCluster, autograder::smallestCluster;
+  std::set<std::uint32_t> sizes;
+  for (const auto each : std::views::split(list, ',')) {
+    const std::uint64_t size = text::parseCount(text::trimmed(std::string_view(each))).value_or(0);
+    if (size < smallestCluster || size > largestCluster) {
+      return Wrong("'{}' is no list of sizes: expected numbers from {} to {}, such as 3,5", list,
+                   std::to_string(smallestCluster), std::to_string(largestCluster));
+    }
+    sizes.insert(static_cast<std::uint32_t>(size));
+  }
+  return {std::vector(sizes.begin(), sizes.end())};
 }
 
 scenario::Parsed<check::Form> parseInitial(const std::string& text) {
@@ -150,8 +172,12 @@ void addGrade(CLI::App& grade, Options& options) {
       "After --: your program and its arguments. Or a directory, such as a lab of MIT 6.5840");
   addChoice(grade, "--new", "LANGUAGE", options.language, languages,
             "Write starter code here: python, javascript, cpp, go or java");
-  addChoice(grade, "--topic", "WORD", options.topic, gradeTopics(),
-            "Run one test, or one part: challenge, paper, snapshots or clients");
+  addOption<std::vector<std::string>>(grade, "--topic", "WORDS", options.topics, parseTopics,
+                                      "Run only these tests or parts: challenge, paper, snapshots "
+                                      "or clients; of an MIT lab A, B, C, D, kv or kv-snapshots");
+  addOption<std::vector<std::uint32_t>>(
+      grade, "--servers", "SIZES", options.sizes, parseSizes,
+      "The sizes of the clusters, from 3 to 7 (default: 3,5, and in two tests also 4)");
   Choices<std::string> tests;
   for (const std::string& name : autograder::testNames()) tests.emplace_back(name, name);
   addChoice(grade, "--watch", "TEST", options.watch, tests,
@@ -169,6 +195,12 @@ void addGrade(CLI::App& grade, Options& options) {
   addOption(grade, "--user", "NAME", options.user,
             "Run the program as this user, who must be unable to write to the current directory or "
             "the results; needs root and setpriv");
+  grade.add_flag("--sandbox", options.sandbox,
+                 "Build and run a directory without the network, your variables and your files; "
+                 "needs bubblewrap");
+  addOption(grade, "--skeleton", "DIRECTORY", options.skeleton,
+            "Lay the files of an MIT lab over this copy of the course's code, whose persister, RPC "
+            "and tester count");
   addOption(grade, "--replay", "FILE.yaml", options.replay, "Replay the failure in this file");
   addOption<scenario::DurationRange>(
       grade, "--election-timeout", "A..B", options.electionTimeout, parseElectionTimeout,

@@ -43,7 +43,8 @@ const std::vector<TestCase>& allTests() {
       {"command", "The leader applies a command", Challenge, testCommand},
       {"stopped-leader", "A stopped leader is replaced, and returns", Challenge, testStoppedLeader},
       {"split-vote", "A leader is elected after a split vote", Challenge, testSplitVote},
-      {"minority", "A leader in a minority applies nothing", Challenge, testMinority},
+      {"minority", "A leader in a minority applies nothing", Challenge, testMinority, 0, Nothing,
+       true},
       {"log-check", "A server that lacks entries does not win", LogCheck, testLogCheck},
       {"last-term", "A newer log wins over a longer one", LogCheck, testLastTerm},
       {"conflict", "A deposed leader's entries are replaced", PreviousEntry, testConflict},
@@ -51,7 +52,7 @@ const std::vector<TestCase>& allTests() {
       {"stale-tail", "A follower commits none of its stale entries", Commit, testStaleTail},
       {"last-command", "All servers apply the last command", Commit, testLastCommand},
       {"equal-commands", "Clients offer the same command again", Commit, testEqualCommands},
-      {"partitions", "Partitions come and go", Commit, testPartitions},
+      {"partitions", "Partitions come and go", Commit, testPartitions, 0, Nothing, true},
       {"loss", "The network loses messages", Commit, testLoss},
       {"disorder", "The network duplicates and reorders", Commit, testDisorder, 0, Disorder},
       {"old-messages", "Copies of old messages arrive", Commit, testOldMessages, 0, Disorder},
@@ -73,8 +74,26 @@ const std::vector<TestCase>& allTests() {
       {"deposed-read", "A deposed leader answers no read", Clients, testDeposedRead},
       {"retry", "A command that is retried is applied once", Clients, testRetry},
       {"many-clients", "Clients read and retry among faults", Clients, testManyClients},
+      {"kv-calls", "Clerks write and read, one at a time", Service, testOneClerk},
+      {"kv-clerks", "Clerks work at the same time", Service, testManyClerks},
+      {"kv-retry", "A clerk retries after a lost reply", Service, testLostReply},
+      {"kv-deposed", "A deposed leader gets reads and writes", Service, testDeposedService},
+      {"kv-restart", "Servers restart while clerks wait", Service, testServiceRestart},
+      {"kv-faults", "Clerks work among faults", Service, testServiceFaults},
+      {"kv-install", "A server that has installed a snapshot leads", ServiceSnapshots,
+       testServiceSnapshot},
+      {"kv-restore", "All servers restart from snapshots", ServiceSnapshots,
+       testServiceSnapshotRestart},
+      {"kv-size", "Many writes need little room", ServiceSnapshots, testServiceSize, 3},
+      {"kv-snapshot-faults", "Clerks work among faults and snapshots", ServiceSnapshots,
+       testServiceFaults},
   };
   return tests;
+}
+
+const TestCase* testNamed(std::string_view name) {
+  const auto test = std::ranges::find(allTests(), name, &TestCase::name);
+  return test == allTests().end() ? nullptr : &*test;
 }
 
 ServerSet randomSubset(Trial& trial, const ServerSet& servers, std::uint32_t count) {

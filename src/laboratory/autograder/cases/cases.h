@@ -15,12 +15,17 @@ struct TestCase {
   Stage stage = Stage::Challenge;  // the part of Raft that it tests
   // Returns whether it produced the situation that it aims at.
   bool (*run)(Trial& trial) = nullptr;
-  std::uint32_t servers = 0;  // 0: 3, 4 or 5, by the seed
+  std::uint32_t servers = 0;  // 0: by the seed
   enum class Needs : std::uint8_t { Nothing, Roles, Disorder } needs = Needs::Nothing;
+  // Few tests have four servers, so a mistake that shows only with an even number costs few points.
+  bool hasEvenSize = false;
+
+  bool isOfService() const { return stage == Stage::Service || stage == Stage::ServiceSnapshots; }
 };
 
 // In the order in which they run.
 const std::vector<TestCase>& allTests();
+const TestCase* testNamed(std::string_view name);  // null: there is none
 
 // `count` of these servers, chosen at random.
 ServerSet randomSubset(Trial& trial, const ServerSet& servers, std::uint32_t count);
@@ -90,6 +95,17 @@ bool testRead(Trial& trial);
 bool testDeposedRead(Trial& trial);
 bool testRetry(Trial& trial);
 bool testManyClients(Trial& trial);
+
+// service.cpp
+bool testOneClerk(Trial& trial);
+bool testManyClerks(Trial& trial);
+bool testLostReply(Trial& trial);
+bool testDeposedService(Trial& trial);
+bool testServiceRestart(Trial& trial);
+bool testServiceFaults(Trial& trial);
+bool testServiceSnapshot(Trial& trial);
+bool testServiceSnapshotRestart(Trial& trial);
+bool testServiceSize(Trial& trial);
 
 // copies.cpp
 bool testCountedCopy(Trial& trial);

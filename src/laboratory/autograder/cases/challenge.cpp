@@ -27,7 +27,14 @@ bool testElection(Trial& trial) {
   return true;
 }
 
+// Then each server wins once, so that whoever leads at the end does so for the second time.
 bool testStableLeader(Trial& trial) {
+  const ServerId first = trial.demand(Demand::StableLeader);
+  for (const ServerId id : trial.all() - ServerSet{first}) {
+    elect(trial, id, trial.all(), 3);
+    trial.wait(trial.ms(60));
+  }
+  elect(trial, first, trial.all(), 3);
   trial.demand(Demand::StableLeader);
   return true;
 }

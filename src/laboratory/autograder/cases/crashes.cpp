@@ -125,6 +125,27 @@ void rebootAfterConflict(Trial& trial, std::uint32_t staleEntries) {
   reboot(trial, {deposed}, trial.ms(20));
 }
 
+// Two servers stand in one term. The others get the request of one, restart, and get that of the
+// other. So a vote that is neither reported nor stored makes two leaders.
+void askBeforeAndAfterRestart(Trial& trial) {
+  const ServerId leader = trial.demand(Demand::Progress);
+  const ServerSet rivals = randomSubset(trial, trial.all() - ServerSet{leader}, 2);
+  const ServerSet voters = trial.all() - rivals;
+  trial.crash(voters);
+  for (const ServerId rival : rivals) trial.cutAll({rival}, trial.all() - ServerSet{rival});
+  trial.stop(rivals);
+  trial.wait(trial.timeouts(2));
+  trial.resume(rivals);
+  trial.wait(trial.ms(10));
+  for (const ServerId rival : rivals) {
+    trial.restart(voters);
+    for (const ServerId id : voters) trial.redeliver({id, rival});
+    trial.wait(trial.ms(15));
+    trial.crash(voters);
+  }
+  recover(trial);
+}
+
 // Waits up to `limit` for a step of the server with several `store` lines, and crashes it between
 // two of them. Returns whether such a step came.
 bool crashBetweenStores(Trial& trial, ServerId server, Duration limit) {
@@ -244,6 +265,8 @@ bool testRestart(Trial& trial) {
   trial.restart({leader});
   reboot(trial, randomSubset(trial, all, trial.majority()), trial.ms(20));
   recover(trial);
+  if (trial.reportsRoles() && !trial.state(leader).votedFor && !trial.assumesOrder())
+    askBeforeAndAfterRestart(trial);
   return true;
 }
 

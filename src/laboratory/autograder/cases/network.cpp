@@ -87,6 +87,38 @@ void askLoserLate(Trial& trial) {
   recover(trial);
 }
 
+// A request for one entry arrives after the next entry is committed, and before the followers learn
+// of that. Then the leader is cut off. Followers that cut their log at the end of a request lose it.
+void overtakeRequest(Trial& trial) {
+  const ServerId leader = trial.demand(Demand::Progress);
+  const ServerSet followers = trial.all() - ServerSet{leader};
+  const scenario::LinkPatch slow = {.latencyMin = trial.ms(250), .latencyMax = trial.ms(250)};
+  const auto awaitMessage = [&](Time sentFrom, Time sentTo) {
+    trial.runUntil(trial.timeouts(1), [&] {
+      const Step* step = trial.cluster().stepAt(trial.now(), followers.last());
+      if (!step || step->cause != Step::Cause::Message) return false;
+      const Time sent = trial.record().messages[step->message].sent;
+      return sent >= sentFrom && sent < sentTo;
+    });
+  };
+  trial.wait(trial.ms(70));
+  const Time first = trial.now();
+  trial.changeLinks(slow);
+  trial.propose(leader);
+  trial.wait(trial.ms(70));
+  const Time second = trial.now();
+  trial.restoreLinks();
+  trial.propose(leader);
+  awaitMessage(second, Time::max());
+  trial.changeLinks(slow);
+  awaitMessage(first, second);
+  trial.restoreLinks();
+  trial.partition({followers});
+  trial.wait(trial.ms(250));  // until no message is slow
+  replicate(trial);
+  recover(trial);
+}
+
 }  // namespace
 
 void changePartition(Trial& trial) {
@@ -167,6 +199,7 @@ bool testOldMessages(Trial& trial) {
     copied |= trial.redeliver({*next});
   }
   recover(trial);
+  if (!trial.state(first).log) overtakeRequest(trial);
   return copied;
 }
 

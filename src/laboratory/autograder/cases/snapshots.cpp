@@ -251,7 +251,7 @@ ServerId leaveBehindSnapshot(Trial& trial, ServerId laggard) {
   trial.partition({trial.all() - ServerSet{laggard}});
   const ServerId leader = replicate(trial);
   const std::shared_ptr<const Terms>& log = trial.state(leader).log;
-  awaitSnapshot(trial, leader, log ? std::optional(log->size()) : std::nullopt);
+  awaitSnapshot(trial, leader, log ? log->size() : trial.state(leader).snapshotIndex);
   return leader;
 }
 

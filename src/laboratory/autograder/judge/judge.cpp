@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "autograder/judge/service.h"
+
 namespace raft::autograder {
 
 std::size_t commonLength(const Terms& one, const Terms& other) {
@@ -14,7 +16,9 @@ Judge::Judge(const Record& record, bool challenge)
 void Judge::next() {
   const Event& event = record_.events[judged()];
   clocks_.emplace_back();
-  if (const auto* step = std::get_if<Step>(&event.what)) {
+  if (record_.parts.hasClerks()) {  // the other tests judge the Raft below the service
+    finding_ = judgeClerks(record_, judged() - 1);
+  } else if (const auto* step = std::get_if<Step>(&event.what)) {
     if (step->answer.done) judge(*step);
   } else if (const auto* crash = std::get_if<Crash>(&event.what)) {
     ServerHistory& history = historyOf(crash->server);

@@ -4,6 +4,7 @@
 
 #include "autograder/judge/judge.h"
 #include "autograder/words.h"
+#include "raft/fields.h"
 
 namespace raft::autograder {
 namespace {
@@ -32,6 +33,7 @@ std::string Judge::formatErrorOf(const Step& step, const SendLine& line) const {
   const Rpc& rpc = *line.rpc;
   constexpr std::array names = {"A RequestVote", "A RequestVoteResponse", "An AppendEntries",
                                 "An AppendEntriesResponse"};
+  static_assert(std::size(names) == enumeratorCount<Rpc::Kind>);
   const std::string name = names.at(static_cast<std::size_t>(rpc.kind));
   if (!rpc.formatError.empty()) return name + " " + rpc.formatError;
   if (rpc.kind == RpcKind::RequestVote) return {};

@@ -21,6 +21,8 @@ enum class Stage : std::uint8_t {
   Figure8,
   Snapshots,
   Clients,
+  Service,  // the key-value lab of MIT 6.5840
+  ServiceSnapshots,
   Notes,  // faults that cost only time or traffic, and fail only a strict run
 };
 

@@ -1,5 +1,6 @@
 #include "autograder/process/json_slice.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
@@ -79,12 +80,13 @@ class JsonValidator {
   }
   bool string() {
     if (!consume('"')) return false;
-    for (char c = peek(); c != '"'; c = peek()) {
-      if (static_cast<unsigned char>(c) < ' ') return false;
-      ++at_;
-      if (c == '\\' && !escape()) return false;
+    while (true) {
+      const std::string_view rest = text_.substr(at_);
+      const auto isSpecial = [](unsigned char c) { return c < ' ' || c == '"' || c == '\\'; };
+      at_ += static_cast<std::size_t>(std::ranges::find_if(rest, isSpecial) - rest.begin());
+      if (!consume('\\')) return consume('"');
+      if (!escape()) return false;
     }
-    return consume('"');
   }
   bool key() {
     skipWhitespace();
@@ -108,12 +110,22 @@ class JsonValidator {
 
 bool separatesJson(char c) { return c == ',' || c == ':' || isJsonWhitespace(c); }
 
+// Takes the first quote of a valid string, and returns the last.
+const char* endOfJsonString(const char* at, const char* end) {
+  while (true) {
+    at += 1 + std::string_view(at + 1, end).find('"');
+    const char* slashes = at;
+    while (slashes[-1] == '\\') --slashes;
+    if ((at - slashes) % 2 == 0) return at;
+  }
+}
+
 // Requires a value inside a valid array or object, whose closing bracket bounds the search.
-const char* endOfJsonValue(const char* at) {
+const char* endOfJsonValue(const char* at, const char* end) {
   for (std::size_t depth = 0;; ++at) {
     const char c = *at;
     if (c == '"') {
-      for (++at; *at != '"'; ++at) at += *at == '\\' ? 1 : 0;
+      at = endOfJsonString(at, end);
     } else if (c == '{' || c == '[') {
       ++depth;
     } else if (c == '}' || c == ']') {
@@ -170,7 +182,7 @@ std::vector<JsonSlice> JsonSlice::parts() const {
   for (const char* at = text_.data() + 1;;) {
     while (separatesJson(*at)) ++at;
     if (*at == '}' || *at == ']') return parts;
-    const char* const end = endOfJsonValue(at);
+    const char* const end = endOfJsonValue(at, text_.data() + text_.size());
     parts.emplace_back(std::string_view(at, end));
     at = end;
   }

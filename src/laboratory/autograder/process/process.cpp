@@ -144,11 +144,12 @@ class PipedProcess final : public Process {
                                    Answer& answer) override {
     if (!tree_) return failure_;
     // A reused process must not show the standard error of an earlier run.
-    if (line.starts_with(R"({"type":"init")")) stderr_.clearTail();
+    const bool isInit = line.starts_with(R"({"type":"init")");
+    if (isInit) stderr_.clearTail();
     const StepTimes& later = hasHung_ ? limits_.afterHang : limits_.later;
     Step step = {*tree_, line, dialect, answer, StepWatchdog(hasAnswered_ ? later : limits_.first)};
     answer.done = false;
-    sleeps_.begin(!hasAnswered_);
+    sleeps_.begin(!hasAnswered_ || isInit);
     failure_ = stop_ && stop_() ? interruption() : exchange(step);
     if (sleeps_.end() >= limits_.sleepBudget && !failure_) {
       failure_ =
@@ -258,6 +259,9 @@ class PipedProcess final : public Process {
     std::string sentence = WIFSIGNALED(status)
                                ? "was ended by signal " + signalName(WTERMSIG(status))
                                : std::format("ended with exit code {}", WEXITSTATUS(status));
+    // So a sandbox and a shell tell of a signal.
+    if (const int signal = WEXITSTATUS(status) - 128; signal > 0 && signal <= SIGTERM)
+      sentence += ", which stands for signal " + signalName(signal);
     if (!hasAnswered_) sentence += " before its first `done`";
     if (status == 0) sentence += "; it must read and answer lines until its input ends";
     if (!step.answer.abortCause.empty()) sentence = step.answer.abortCause;

@@ -7,11 +7,11 @@
 namespace raft::autograder {
 
 Program::Program(std::vector<std::string> command, std::function<bool()> stop, StepLimits limits,
-                 std::optional<User> user)
-    : command_(user ? commandAs(*user, std::move(command)) : std::move(command)),
+                 Confinement confinement)
+    : command_(confined(std::move(command), confinement)),
       stop_(std::move(stop)),
       limits_(limits),
-      user_(user) {}
+      confinement_(std::move(confinement)) {}
 
 Program::~Program() = default;
 

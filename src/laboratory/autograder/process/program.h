@@ -52,12 +52,12 @@ class Program {
  public:
   // `stop` is called before each step and while it waits; true interrupts it.
   Program(std::vector<std::string> command, std::function<bool()> stop, StepLimits limits = {},
-          std::optional<User> user = {});
+          Confinement confinement = {});
   ~Program();
   Program(const Program&) = delete;
   Program& operator=(const Program&) = delete;
 
-  const std::optional<User>& user() const { return user_; }
+  const Confinement& confinement() const { return confinement_; }
   // A process from the pool, or a new one. If it cannot start, its first step returns the error.
   std::unique_ptr<Process> acquire();
   // Puts a process into the pool. Requires that it is `reusable`, and has had no error.
@@ -67,7 +67,7 @@ class Program {
   std::vector<std::string> command_;
   std::function<bool()> stop_;
   StepLimits limits_;
-  std::optional<User> user_;
+  Confinement confinement_;
   Delays delays_;
   std::mutex mutex_;
   std::vector<std::unique_ptr<Process>> idle_;

@@ -197,6 +197,10 @@ std::string readReadyLine(const JsonMembers& line, Answer& answer) {
   ready.orderedLinks |= lettersIn(line["links"]) == "ordered";
   ready.parts.snapshots |= line["snapshots"].text() == "true";
   ready.parts.clients |= line["clients"].text() == "true";
+  const std::string clerks = line["clerks"].string();
+  if (clerks == "appends") ready.parts.clerks = Parts::Clerks::Appends;
+  if (clerks == "versions") ready.parts.clerks = Parts::Clerks::Versions;
+  ready.parts.serviceSnapshots |= line["serviceSnapshots"].text() == "true";
   answer.ready = ready;
   return {};
 }
@@ -399,10 +403,11 @@ std::string initLine(std::int64_t now, const Init& init, const Store& stored) {
     members += std::format(R"({}"{}":{})", members.empty() ? "" : ",", key, value);
   }
   return std::format(R"({{"type":"init","now":{},"node":"{}","nodes":[{}],"seed":{},)"
-                     R"("election":[{},{}],"heartbeat":{},"stored":{{{}}},"directory":{}}})"
+                     R"("election":[{},{}],"heartbeat":{},"stored":{{{}}},"directory":{}{}}})"
                      "\n",
                      now, nameOf(init.server), nodes, init.seed, init.electionMin, init.electionMax,
-                     init.heartbeat, members, text::inQuotes(init.directory));
+                     init.heartbeat, members, text::inQuotes(init.directory),
+                     init.labPart.empty() ? "" : ",\"part\":" + text::inQuotes(init.labPart));
 }
 
 std::string messageLine(std::int64_t now, ServerId from, std::string_view body) {

@@ -31,6 +31,7 @@ struct Init {
   std::int64_t electionMax = 0;
   std::int64_t heartbeat = 0;
   std::string directory = {};
+  std::string labPart = {};  // the part that an MIT lab is to run; empty for other programs
 };
 std::string initLine(std::int64_t now, const Init& init, const Store& stored);
 std::string messageLine(std::int64_t now, ServerId from, std::string_view body);
@@ -64,6 +65,11 @@ struct ReportedState {
 struct Parts {
   bool snapshots = false;
   bool clients = false;
+  // The calls of an MIT lab's clerks (autograder/clerks.h). None: it has no key-value service.
+  enum class Clerks : std::uint8_t { None, Appends, Versions } clerks = Clerks::None;
+  bool serviceSnapshots = false;
+
+  bool hasClerks() const { return clerks != Clerks::None; }
 };
 
 // What the lines of a program may contain. Those of a part that it has not announced are its own.

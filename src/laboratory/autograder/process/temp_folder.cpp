@@ -7,7 +7,11 @@
 #include <utility>
 #include <vector>
 
+#include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
+
+#include "posix/descriptor.h"
 
 namespace raft::autograder {
 namespace {
@@ -29,10 +33,10 @@ void unlockFolders(const std::filesystem::path& top) {
 
 }  // namespace
 
-TempFolder::TempFolder(std::optional<User> user) : user_(user) {
+TempFolder::TempFolder(const Confinement& confinement) : confinement_(confinement) {
   const char* const chosen = std::getenv("TMPDIR");  // NOLINT(concurrency-mt-unsafe): none sets it
-  const std::filesystem::path parent =
-      std::filesystem::absolute(chosen && *chosen ? chosen : "/tmp");
+  std::filesystem::path parent = confinement.folder;
+  if (parent.empty()) parent = std::filesystem::absolute(chosen && *chosen ? chosen : "/tmp");
   std::string name = parent / "raftlab-grade-XXXXXX";
   if (!mkdtemp(name.data())) {
     const std::error_code error(errno, std::generic_category());
@@ -41,23 +45,26 @@ TempFolder::TempFolder(std::optional<User> user) : user_(user) {
   path_ = name;
 }
 
+// A program that runs as the grader's user can replace path_ with a link out of its sandbox.
 std::filesystem::path TempFolder::folderOf(const std::string& server) const {
-  namespace fs = std::filesystem;
-  fs::path folder = path_ / server;
-  if (!fs::create_directories(folder) || !user_) return folder;
-  fs::permissions(path_, fs::perms::group_exec | fs::perms::others_exec, fs::perm_options::add);
-  if (lchown(folder.c_str(), user_->id, user_->group) != 0) {
-    const std::error_code error(errno, std::generic_category());
-    throw std::system_error(error, "cannot change the owner of " + folder.string());
+  const posix::Descriptor top(open(path_.c_str(), O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  const std::optional<User>& user = confinement_.user;
+  bool isReady =
+      top.get() >= 0 && (mkdirat(top.get(), server.c_str(), 0777) == 0 || errno == EEXIST);
+  if (isReady && user) {
+    isReady = fchmod(top.get(), 0711) == 0 &&
+              fchownat(top.get(), server.c_str(), user->id, user->group, AT_SYMLINK_NOFOLLOW) == 0;
   }
-  return folder;
+  if (isReady) return path_ / server;
+  const std::error_code error(errno, std::generic_category());
+  throw std::system_error(error, "cannot create " + (path_ / server).string());
 }
 
 TempFolder::~TempFolder() {
   std::error_code error;
   std::filesystem::remove_all(path_, error);
-  // Root needs no permissions, and must not change any where another user can swap in a link.
-  if (!error || user_) return;
+  // Root needs no permissions. None may change where a confined program can still swap in a link.
+  if (!error || confinement_.user || !confinement_.folder.empty()) return;
   unlockFolders(path_);
   std::filesystem::remove_all(path_, error);
 }

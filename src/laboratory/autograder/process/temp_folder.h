@@ -11,7 +11,7 @@ namespace raft::autograder {
 // A new, empty folder, which is removed with all its contents. Throws std::system_error.
 class TempFolder {
  public:
-  explicit TempFolder(std::optional<User> user = {});
+  explicit TempFolder(const Confinement& confinement = {});
   ~TempFolder();
   TempFolder(const TempFolder&) = delete;
   TempFolder& operator=(const TempFolder&) = delete;
@@ -22,7 +22,7 @@ class TempFolder {
 
  private:
   std::filesystem::path path_;
-  std::optional<User> user_;
+  Confinement confinement_;
 };
 
 }  // namespace raft::autograder

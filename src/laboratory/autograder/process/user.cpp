@@ -16,10 +16,14 @@ std::optional<User> userNamed(const std::string& name) {
 }
 
 // posix_spawn() cannot change the user, so setpriv of util-linux does.
-std::vector<std::string> commandAs(const User& user, std::vector<std::string> command) {
-  command.insert(command.begin(), {"setpriv", "--reuid=" + std::to_string(user.id),
-                                   "--regid=" + std::to_string(user.group), "--clear-groups",
-                                   "--no-new-privs", "--"});
+std::vector<std::string> confined(std::vector<std::string> command,
+                                  const Confinement& confinement) {
+  if (const std::optional<User>& user = confinement.user) {
+    command.insert(command.begin(), {"setpriv", "--reuid=" + std::to_string(user->id),
+                                     "--regid=" + std::to_string(user->group), "--clear-groups",
+                                     "--no-new-privs", "--"});
+  }
+  command.insert_range(command.begin(), confinement.sandbox);
   return command;
 }
 

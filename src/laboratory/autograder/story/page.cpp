@@ -4,12 +4,15 @@
 #include <deque>
 #include <format>
 #include <map>
+#include <ranges>
+#include <utility>
 
 #include "autograder/limits.h"
 #include "autograder/story/page_servers.h"
 #include "autograder/story/passages.h"
 #include "autograder/story/story.h"
 #include "page/html.h"
+#include "raft/fields.h"
 
 namespace raft::autograder::story {
 
@@ -32,6 +35,7 @@ constexpr auto factStyles = std::to_array<FactStyle>({
     {ActionKind::Truncated, "entriesTruncated"},
     {ActionKind::Replied, "replied"},
     {ActionKind::Applied, "applied"},
+    {ActionKind::Snapshot, "snapshotChanged"},
     {ActionKind::Committed, "commitAdvanced"},
     {ActionKind::Appended, "entriesAppended"},
     {ActionKind::BecameCandidate, "becameCandidate", RunData::Mark::Election},
@@ -48,6 +52,10 @@ constexpr auto factStyles = std::to_array<FactStyle>({
     {ActionKind::Woken, "woken"},
     {ActionKind::Printed, "printed"},
 });
+static_assert(std::ranges::equal(factStyles, std::views::iota(0U, enumeratorCount<ActionKind>), {},
+                                 [](const FactStyle& style) -> unsigned {
+                                   return std::to_underlying(style.kind);
+                                 }));
 
 void addRpc(Json& out, const Rpc& rpc) {
   out["term"] = rpc.term;
@@ -181,7 +189,7 @@ class RunWriter {
   }
 
   void add(const Action& action, const Passage& passage, std::string deed) {
-    const FactStyle& style = *std::ranges::find(factStyles, action.kind, &FactStyle::kind);
+    const FactStyle& style = factStyles.at(std::to_underlying(action.kind));
     Json fact = {{"kind", style.name}};
     if (passage.server != 0) fact["server"] = nameOf(passage.server);
     if (action.message) fact["message"] = messageOf(*action.message);

@@ -5,6 +5,7 @@
 #include <map>
 #include <span>
 
+#include "autograder/clerks.h"
 #include "autograder/story/changes.h"
 #include "autograder/words.h"
 #include "text/text.h"
@@ -177,6 +178,10 @@ class Narrator {
     return record_.isCommand(id) ? excerpt(record_.commands[id - 1], 32)
                                  : std::format("command {}", id);
   }
+  std::string callOf(std::uint64_t id) const {
+    return record_.isCommand(id) ? excerpt(textOf(clerkCallOf(record_.commands[id - 1])), 48)
+                                 : commandOf(id);
+  }
   std::string readOf(std::uint64_t id) const {
     return std::format("read {} of {}", id - firstReadId + 1,
                        excerpt(record_.reads[id - firstReadId], 32));
@@ -190,6 +195,8 @@ class Narrator {
                 "restarts" + (step.linesBeforeCrash ? "" : stateText(step.after))};
       case Step::Cause::Time: return {ActionKind::Woken, "is woken"};
       case Step::Cause::Command:
+        if (record_.parts.hasClerks())
+          return {ActionKind::Command, "begins " + callOf(step.message), {}, callOf(step.message)};
         return {ActionKind::Command,
                 std::format("is offered {}{}", commandOf(step.message),
                             step.message <= offered_ ? " again, as a retry" : ""),
@@ -210,6 +217,10 @@ class Narrator {
   }
 
   Action answerOf(const ReplyLine& reply) const {
+    if (record_.parts.hasClerks()) {
+      const std::string result = reply.value ? " with " + text::quoted(*reply.value) : "";
+      return {ActionKind::Replied, "ends " + callOf(reply.id) + result, {}, callOf(reply.id)};
+    }
     return {ActionKind::Replied, std::format("answers {} with {}", readOf(reply.id),
                                              excerpt(reply.value.value_or("no value"), 32))};
   }
@@ -228,8 +239,8 @@ class Narrator {
       } else if (const auto* entry = std::get_if<AppliedLine>(&line)) {
         applied.push_back(std::format("{} at index {}", excerpt(entry->command, 32), entry->index));
       } else if (const auto* reply = std::get_if<ReplyLine>(&line)) {
-        if (!record_.isRead(reply->id)) confirmed.push_back(commandOf(reply->id));
-        if (record_.isRead(reply->id)) actions.push_back(answerOf(*reply));
+        const bool hasResult = record_.isRead(reply->id) || record_.parts.hasClerks();
+        hasResult ? actions.push_back(answerOf(*reply)) : confirmed.push_back(commandOf(reply->id));
       } else if (const auto* restored = std::get_if<RestoredLine>(&line)) {
         actions.push_back({ActionKind::Snapshot,
                            std::format("restores its state up to index {}", restored->index),
