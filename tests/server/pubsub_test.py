@@ -187,6 +187,15 @@ class Clients(WatchedTest):
         until(lambda: client.pubsub_channels() == [], "the end of the subscriptions")
         self.assertEqual(metrics(member)[DROPPED % "slow"], 0)
 
+    def test_an_own_message_follows_its_reply_right_after_the_subscription(self):
+        member = self.single(*PATIENT)
+        for name in range(100):
+            with member.connect() as client:
+                client.send(f"HELLO 3;SUBSCRIBE {name};PUBLISH other 1;MULTI;PUBLISH {name} 2;EXEC;"
+                            .replace(";", "\r\n").encode())
+                self.assertEqual([client.read().plain() for _ in range(7)][5:],
+                                 [[1], ["message", str(name), "2"]])
+
     def test_the_bytes_are_those_of_redis(self):
         talks = [
             "UNSUBSCRIBE;PUNSUBSCRIBE;SUBSCRIBE;PUBLISH a;PUBSUB;PUBSUB x;PUBSUB NUMPAT 1;"

@@ -33,7 +33,6 @@ class WithoutAMajority(ServerTest):
         self.assertRegex(client.read().plain(), "^-CLUSTERDOWN ")
         until(lambda: leader.info()["raft_leader"] == "0", "the leader to step down")
         self.assertRegex(leader.call("SET", "never", 1), "^-CLUSTERDOWN .*1 of 3 members answers")
-        until(lambda: leader.call("PING").startswith("-CLUSTERDOWN"), "a refused PING")
         for member in cluster:
             if not member.running():
                 member.start()

@@ -183,6 +183,13 @@ class Server:
 
     def call(self, *words):
         """The plain reply to one command, on a connection of its own."""
+        try:
+            with self.connect() as client:
+                return client.call(*words)
+        except ConnectionError:
+            # A member that finds that it cannot serve closes the connections that it has then.
+            if self.run is None or b"closes its clients'" not in self.run.log.read_bytes():
+                raise
         with self.connect() as client:
             return client.call(*words)
 
