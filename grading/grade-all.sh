@@ -7,9 +7,10 @@ fail() {
   exit 2
 }
 
-# Lists the files below $1 that match $2, topmost first, without the grader's own.
+# Lists the files below $1 that match $2, topmost first, without the grader's own. A line break in a
+# name would forge a path, which could lead through a link.
 programs_in() {
-  find "$1/" \( -name '.*' -o -name __MACOSX \) -prune -o \
+  find "$1/" \( -name '.*' -o -name __MACOSX -o -name '*[[:cntrl:]]*' \) -prune -o \
     -name "$2" ! -name 'raftlab*' ! -type d -print |
     awk -F/ '{ print NF, $0 }' | sort -n | sed 's/^[0-9]* //'
 }

@@ -188,4 +188,6 @@ SERVICE_MISTAKES = {
                               'isOld := op.Method != "Get" && op.Number <= kv.latest[op.Clerk]\n'
                               "result := kv.apply(op); result.IsDone = !isOld"),
     "no ErrMaybe": (2025, "kv-retry", "returns ErrMaybe", "tries > 1", "tries < 0"),
+    "always ErrMaybe": (2025, "kv-calls", "ErrMaybe without a retry", "return rpc.Err(reply.Err)",
+                        'return "ErrMaybe"'),
 }

@@ -20,6 +20,12 @@ class Correct(mit_test.LabTest):
                          ("inconclusive", {"kv-calls": "passed", "kv-size": "skipped"}))
 
     @mark(tier=THOROUGH)
+    def test_all_of_the_students_server_is_built(self):
+        self.expect_pass("--topic", "kv-calls", "--seeds", "1", service=(
+            '"time"\n)', '"time"; "crypto/sha1"\n)\nfunc unused() {}',
+            "kv.restore(kv.persister", "_ = sha1.Size; kv.restore(kv.persister"))
+
+    @mark(tier=THOROUGH)
     def test_a_service_that_does_not_build_costs_raft_nothing(self):
         report = self.grade("--topic", "command,kv-calls", service=("kv.apply(op)", "kv.aply(op)"))
         self.assertEqual(outcomes(report), {"command": "passed", "kv-calls": "failed"})

@@ -4,7 +4,8 @@ import shutil
 import subprocess
 
 from autograder.kit_test import InAFolder
-from autograder.mit_labs import MISTAKES, RAFT, edited, unreadable, write_files, write_lab
+from autograder.mit_labs import (MISTAKES, PERSISTER, RAFT, edited, unreadable, write_files,
+                                 write_lab)
 from autograder.support import GRADING, PROGRAM, ROOT, add_case, grade, outcomes, run
 from support import manual
 from support.conda import installed
@@ -175,7 +176,6 @@ class Class(LabTest):
 
     def test_it_builds_as_the_other_user(self):
         if os.geteuid() == 0:
-            self.check_languages("--user", "nobody")
             self.check_languages("--no-sandbox", "--user", "nobody")
         else:
             self.assertIn("only root can", run("--user", "nobody", ".", folder=self.folder).stderr)
@@ -197,6 +197,15 @@ class Class(LabTest):
                               env=os.environ | {"PATH": self.path}, capture_output=True, check=True)
         self.assertEqual(done.stdout.split()[1:], [
             '"alone","inconclusive",2,1,2,', '"flat","passed",2,2,2,', '"whole","passed",2,2,2,'])
+
+    def test_a_skeleton_allows_no_other_persister_and_must_be_one(self):
+        course, work = write_lab(self.folder / "course"), self.folder / "work"
+        write_files(work, {"raft.go": edited("*tester.Persister", "*Persister"),
+                           "persister.go": "package raft" + PERSISTER})
+        report = grade([work], "--skeleton", course, PATH=self.path)[1]
+        self.assertIn("take the course's *tester.Persister", report["cannotStart"]["sentence"])
+        done = run("--json", "--skeleton", work, work, folder=self.folder)
+        self.assertEqual((done.returncode, done.stdout), (2, ""))
 
     def test_watch_shows_a_passing_run_and_overwrites_no_page_of_the_user(self):
         (self.folder / "split-vote.html").write_text("mine")

@@ -30,6 +30,7 @@ for name, attempt in dict(
         report=lambda: (top / "results/ada/report.json").write_text("forged"),
         cache=lambda: (cache / "planted").write_text("forged"),
         system=lambda: open("/usr/raftlab-planted", "w"),
+        device=lambda: os.chmod("/dev/null", 0o666),
         grader=lambda: os.kill({pid}, 0),
         network=lambda: socket.create_connection(("127.0.0.1", {port}), 5)).items():
     try:
@@ -71,13 +72,14 @@ class Sandbox(kit_test.InAFolder):
             (work / name / "stolen").symlink_to(work / "ada/my_raft.py")
             (work / name / "failure.html").symlink_to(work / "ada/my_raft.py")
             (work / name / "results.xml").symlink_to(self.folder / "results/ada/report.json")
-        for flags in [(), ("--user", "nobody")] if os.geteuid() == 0 else [()]:
-            self.assertEqual(self.grade_all(*flags).returncode, 0)
-            self.assertEqual(self.report_of("ada")["points"], 1)
-            for name in "runs", "builds":
-                self.assertEqual(self.report_of(name)["cannotStart"]["lastWords"], ["tried all"])
-                self.assertCountEqual(os.listdir(self.folder / "results" / name),
-                                      ["report.json", "results.xml"])
+        write_files(work, {"forges/a/b/c/x\nsubmissions/forges/link/my_raft.py": ""})
+        (work / "forges/link").symlink_to(work / "ada")
+        self.assertEqual(self.grade_all().returncode, 0)
+        self.assertEqual([self.report_of(name)["points"] for name in ("ada", "forges")], [1, 0])
+        for name in "runs", "builds":
+            self.assertEqual(self.report_of(name)["cannotStart"]["lastWords"], ["tried all"])
+            self.assertCountEqual(os.listdir(self.folder / "results" / name),
+                                  ["report.json", "results.xml"])
         self.assertEqual(os.listdir(self.folder / "cache/raftlab"), ["kept"])
 
     def test_a_server_keeps_its_directory_across_a_crash(self):

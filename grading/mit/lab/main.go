@@ -17,11 +17,12 @@ import (
 	"testing/synctest"
 )
 
-// Code is what a lab offers. The last two are nil without a key-value lab.
+// Code is what a lab offers.
 type Code struct {
 	Make                     any
 	HasSnapshotCode          bool // the method Snapshot has a statement
-	StartKVServer, MakeClerk any
+	StartKVServer, MakeClerk any  // nil without a key-value lab
+	Persister                any  // one of the teacher's skeleton, or nil
 }
 
 var (

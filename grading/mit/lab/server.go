@@ -84,6 +84,9 @@ func (s *server) setRaft(made any) {
 }
 
 func (s *server) newPersister(pointer reflect.Type, stored disk) reflect.Value {
+	if code.Persister != nil && pointer != reflect.TypeOf(code.Persister) {
+		abort("takes a %v as its persister; take the course's %T", pointer, code.Persister)
+	}
 	made := reflect.New(pointer.Elem())
 	s.persister = made.Interface()
 	switch given := s.persister.(type) {

@@ -28,7 +28,9 @@ func hasVersions() bool {
 
 // startService takes -1 for a service without snapshots.
 func (s *server) startService(me, servers int, stored disk, maxState int) {
-	if code.StartKVServer == nil {
+	if code.StartKVServer == nil && serviceErrors() == "" {
+		abort("cannot run this test, since the directory has no key-value lab")
+	} else if code.StartKVServer == nil {
 		abort("cannot run the key-value lab, which does not build: %s", serviceErrors())
 	}
 	hasGroup := takes(code.StartKVServer, reflect.Slice, reflect.Int, reflect.Int, reflect.Pointer,

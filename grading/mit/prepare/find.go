@@ -81,3 +81,11 @@ func findService(raft string) string {
 	}
 	return ""
 }
+
+// findPersister returns the package with the course's persister.go.
+func findPersister(raft string) string {
+	if tester := filepath.Join(raft, "..", testerFolders[0]); exists(tester + "/persister.go") {
+		return tester
+	}
+	return raft
+}

@@ -22,12 +22,11 @@ import (
 
 	lab "lab/raftlab"
 	raft %q
-	%s
-)
+%s)
 
 func main() {
 	runtime.RaftlabOnPanic = lab.OnPanic
-	code := lab.Code{Make: raft.Make, HasSnapshotCode: %t, %s}
+	code := lab.Code{Make: raft.Make, HasSnapshotCode: %t%s}
 	lab.Main(code, &runtime.RaftlabSeed, runtime.RaftlabGoroutine, runtime.RaftlabIdleTime)
 }
 `
@@ -45,11 +44,17 @@ func main() {
 	raft := findRaft(top)
 	lab := moduleAround(raft, goRoot)
 	lab.use(raft, "Make")
-	var serviceImport, serviceFields string
+	var imports, fields string
 	if service := findService(raft); service != "" && wanted == "service" {
 		lab.use(service, "StartKVServer", "MakeClerk")
-		serviceImport = fmt.Sprintf("kv %q", lab.importOf(service))
-		serviceFields = "StartKVServer: kv.StartKVServer, MakeClerk: kv.MakeClerk"
+		imports += fmt.Sprintf("kv %q\n", lab.importOf(service))
+		fields += ", StartKVServer: kv.StartKVServer, MakeClerk: kv.MakeClerk"
+	}
+	if skeleton != "" {
+		given := findPersister(raft)
+		lab.use(given, "Persister")
+		imports += fmt.Sprintf("given %q\n", lab.importOf(given))
+		fields += ", Persister: &given.Persister{}"
 	}
 	lab.write()
 	if !lab.hasCall {
@@ -59,8 +64,8 @@ func main() {
 	for _, file := range sourcesIn(adapter) {
 		write("module/raftlab/"+filepath.Base(file), newLanguage+read(file))
 	}
-	write("module/raftlab/main/main.go", fmt.Sprintf(mainSource, lab.importOf(raft), serviceImport,
-		lab.hasSnapshotCode, serviceFields))
+	write("module/raftlab/main/main.go", fmt.Sprintf(mainSource, lab.importOf(raft), imports,
+		lab.hasSnapshotCode, fields))
 }
 
 func fail(format string, values ...any) {

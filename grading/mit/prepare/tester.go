@@ -92,7 +92,11 @@ func (s *source) addUsedNames(used map[string]bool) {
 func (s *source) dropUnused(used map[string]bool) {
 	s.dropped = nil
 	// Nothing names an init(). Outside the tester's folder, it is the student's.
-	isUsed := func(name string) bool { return used[name] || name == "init" && !s.isInTesterFolder() }
+	// So is all of the service's server.go, except what the tester's daemon calls.
+	isService := strings.Contains(s.text, "\nfunc StartKVServer(")
+	isUsed := func(name string) bool {
+		return used[name] || name == "init" && !s.isInTesterFolder() || isService && name != "NewServer"
+	}
 	for _, declaration := range s.file.Decls {
 		names := namesOf(declaration)
 		function, isFunction := declaration.(*ast.FuncDecl)
@@ -127,14 +131,20 @@ func (s *source) namesFrom(spec *ast.ImportSpec) (names []string, isNeeded bool)
 		s.addUsedNames(used)
 		return slices.Collect(maps.Keys(used)), true
 	}
-	s.inspect(s.file, func(node ast.Node) {
+	collect := func(node ast.Node) {
 		if selector, selects := node.(*ast.SelectorExpr); selects {
 			if from, isName := selector.X.(*ast.Ident); isName && from.Name == name && from.Obj == nil {
 				names = append(names, selector.Sel.Name)
 			}
 		}
-	})
-	return names, len(names) > 0 || len(s.dropped) == 0
+	}
+	if s.inspect(s.file, collect); len(names) > 0 {
+		return names, true
+	}
+	for node := range ast.Preorder(s.file) {
+		collect(node)
+	}
+	return nil, len(names) == 0 // then the package may have another name than its folder
 }
 
 func pathOf(spec *ast.ImportSpec) string {

@@ -24,13 +24,12 @@ struct Recipe {
   std::string warm = {};  // fills Go's cache with what each build needs; it gets only $2
 };
 
-bool hasGoSource(const fs::path& directory) {
+bool hasFile(const fs::path& directory, bool (*isWanted)(const fs::path&)) {
   std::error_code error;
   const auto options = fs::directory_options::skip_permission_denied;
   for (fs::recursive_directory_iterator each(directory, options, error), end; each != end;
        each.increment(error)) {
-    if (each->path().extension() == ".go" && each->path().filename() != kitOf("go").module)
-      return true;
+    if (isWanted(each->path())) return true;
     if (each.depth() == 8) each.disable_recursion_pending();
   }
   return false;
@@ -55,7 +54,10 @@ std::optional<Recipe> recipeFor(const Options& options) {
   }
   if (fs::exists(directory / "my_raft.sh", error))
     return Recipe{.build = copy + "[ ! -e build.sh ] || sh build.sh", .run = {"sh", "my_raft.sh"}};
-  if (!hasGoSource(directory)) return std::nullopt;
+  const auto isGoSource = [](const fs::path& file) {
+    return file.extension() == ".go" && file.filename() != kitOf("go").module;
+  };
+  if (!hasFile(directory, isGoSource)) return std::nullopt;
   return lab;
 }
 
@@ -141,6 +143,10 @@ void copySupport(const fs::path& from, const fs::path& to) {
 }
 
 }  // namespace
+
+bool isSkeleton(const fs::path& directory) {
+  return hasFile(directory, [](const fs::path& file) { return file.filename() == "labrpc.go"; });
+}
 
 bool isLab(const Options& options) { return recipeFor(options).value_or(Recipe()).isLab; }
 

@@ -80,10 +80,9 @@ bool namesDirectory(const std::vector<std::string>& command) {
 
 // Prints what is wrong.
 bool hasDirectoriesForFlags(const Options& options) {
-  std::error_code error;
   const bool hasSkeleton = !options.skeleton.empty();
-  if (hasSkeleton && !std::filesystem::is_directory(options.skeleton, error)) {
-    refuse("--skeleton: {} is no directory: expected the course's code",
+  if (hasSkeleton && !isSkeleton(options.skeleton)) {
+    refuse("--skeleton: {} has no labrpc.go: expected the directory with the course's code",
            printable(options.skeleton));
     return false;
   }
@@ -305,8 +304,11 @@ int grade(const Options& options) {
         "grade needs a program, such as: raftlab grade -- python3 my_raft.py; to begin one: "
         "raftlab grade --new python");
   }
-  const auto user = options.user.empty() ? std::nullopt : userToRunAs(options.user);
-  if (!options.user.empty() && !user) return exitBadInput;
+  // Even in a sandbox, root owns the devices and the system's private files.
+  const std::string name =
+      options.user.empty() && options.sandbox && geteuid() == 0 ? "nobody" : options.user;
+  const auto user = name.empty() ? std::nullopt : userToRunAs(name);
+  if (!name.empty() && !user) return exitBadInput;
   if (!hasDirectoriesForFlags(options) || !outputsAreFree(options)) return exitBadInput;
   if (options.sandbox && !canStartSandbox(user)) return exitBadInput;
   std::optional<std::string> text;

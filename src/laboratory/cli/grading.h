@@ -75,6 +75,8 @@ struct Built {
   autograder::Confinement confinement = {};  // for the command
   std::vector<std::string> remarks = {};     // what the adapter has found out
 };
+// Whether the directory has the code that MIT's course gives to its students.
+bool isSkeleton(const std::filesystem::path& directory);
 // Whether the program is an MIT lab. Requires that the options name a directory.
 bool isLab(const Options& options);
 // Builds it in `scratch`, as the user of `grader`. It only reads the directory. Throws

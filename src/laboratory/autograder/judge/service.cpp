@@ -1,4 +1,4 @@
-// The checker alone decides whether there is a violation. The rest only explains it. Each write has
+// The checker decides whether the history is wrong. The diagnosis only explains it. Each write has
 // a value of its own, such as [7], so a value that is read tells which writes have made it.
 #include "autograder/judge/service.h"
 
@@ -97,6 +97,19 @@ Answerer answererOf(const Record& record, const ClerkCall& call, std::size_t sin
 
 bool shows(const ClerkCall& read, const ClerkCall& write) {
   return read.reads() && read.end && !write.reads() && read.value.contains(write.value);
+}
+
+// ErrMaybe fits any history, so it could hide any write that is lost.
+bool doubtsWithoutCause(const Record& record, const ClerkCall& call) {
+  if (call.error != "ErrMaybe") return false;
+  std::size_t requests = 0;
+  for (std::size_t i = 0; i <= call.end.value_or(call.begin); ++i) {
+    const auto* step = std::get_if<Step>(&record.events[i].what);
+    if (!step) return false;  // a fault
+    if (i >= call.begin && step->server == clerksNodeOf(record)) requests += step->sent.size();
+  }
+  const Answerer answerer = answererOf(record, call);
+  return requests <= 1 && (!answerer.isDeposed || answerer.isAtOnce);
 }
 
 // Why the history of a key is not linearizable once `last` has returned.
@@ -265,6 +278,12 @@ std::optional<Finding> judgeClerks(const Record& record, std::size_t event) {
     if (ended.end != event) continue;
     std::vector<ClerkCall> calls = all;
     std::erase_if(calls, [&](const ClerkCall& each) { return each.key != ended.key; });
+    if (doubtsWithoutCause(record, ended)) {
+      return findingOf(
+          rule::answers, record.events[event].time, {clerksNodeOf(record)},
+          textOf(ended) + " returned ErrMaybe without a retry, although nothing had failed.",
+          "ErrMaybe is for a retry that gets ErrVersion. A first try has its own result.");
+    }
     if (areLinearizable(calls, record.parts.clerks)) continue;
     const auto last = std::ranges::find(calls, ended.begin, &ClerkCall::begin);
     return Diagnosis(record, calls, *last, record.events[event].time).finding();
