@@ -23,7 +23,7 @@ mains_of() {
   programs_in "$1" my_raft.sh
   [ ! -f "$only" ] || grep -l raftlab "$only"
   for skeleton in my_raft.js my_raft.cpp my_raft.go MyRaft.java; do programs_in "$1" $skeleton; done
-  if grep -rqs --include='*.go' -e '^func Make(' -e '^func StartKVServer(' "$1/"; then echo "$1/."; fi
+  if grep -Erqs --include='*.go' '^func (Make|StartKVServer)\(' "$1/"; then echo "$1/."; fi
   printf '%s\n' "$only"
 }
 

@@ -30,7 +30,8 @@ fi
 # build_with LAB SKELETON raft|service
 build_with() {
   rm -rf module merged && ./prepare "$root" "$adapter/lab" "$@" &&
-    go build -C module -mod=mod -overlay "$work/overlay.json" -ldflags=-w -o ../program ./raftlab/main
+    go build -C module -mod=mod -overlay "$work/overlay.json" -ldflags=-w \
+      -o ../program ./raftlab/main
 }
 
 # A key-value lab that does not build fails its own tests, and leaves those of Raft alone.

@@ -1,6 +1,6 @@
 // The calls of the clerks of an MIT key-value lab. They all run in one further node after the
-// servers, which gets each call as a command: "c1 Get x", "c1 Append x [7]", "c1 Put x [7]", or with
-// a version "c1 Put x [7] 3". Its reply has what the call returns.
+// servers, which gets each call as a command: "c1 Get x", "c1 Append x [7]", "c1 Put x [7]", or
+// with a version "c1 Put x [7] 3". Its reply has what the call returns.
 #pragma once
 #include <cstdint>
 #include <optional>

@@ -142,6 +142,21 @@ void copySupport(const fs::path& from, const fs::path& to) {
     fs::permissions(each, fs::perms::others_read | fs::perms::others_exec, fs::perm_options::add);
 }
 
+// How the program runs that is built in `work`.
+Built builtIn(const fs::path& work, const Recipe& recipe, autograder::Confinement confinement) {
+  if (!confinement.sandbox.empty()) {
+    confinement.folder = work.parent_path() / "servers";
+    fs::create_directory(confinement.folder);
+    fs::permissions(confinement.folder, fs::perms::others_exec, fs::perm_options::add);
+    confinement.sandbox =
+        sandboxCommand({{}, {work, confinement.folder}}, confinement.user.has_value());
+  }
+  Built built = {.command = {"sh", "-c", std::format(R"({} cd "$0" && exec "$@")", dieFirst), work},
+                 .confinement = std::move(confinement)};
+  built.command.append_range(recipe.run);
+  return built;
+}
+
 }  // namespace
 
 bool isSkeleton(const fs::path& directory) {
@@ -195,16 +210,7 @@ Built buildDirectory(const Options& options, const autograder::TempFolder& scrat
         .sentence = "The build of " + shown + (hasEnded ? " failed." : " did not finish in time."),
         .stderrTail = error->stderrTail}};
   }
-  if (options.sandbox) {
-    confinement.folder = scratch.path() / "servers";
-    fs::create_directory(confinement.folder);
-    fs::permissions(confinement.folder, fs::perms::others_exec, fs::perm_options::add);
-    confinement.sandbox =
-        sandboxCommand({{}, {work, confinement.folder}}, confinement.user.has_value());
-  }
-  Built built = {.command = {"sh", "-c", std::format(R"({} cd "$0" && exec "$@")", dieFirst), work},
-                 .confinement = confinement};
-  built.command.append_range(recipe->run);
+  Built built = builtIn(work, *recipe, confinement);
   if (recipe->isLab) built.remarks = answer.printed;
   return built;
 }

@@ -1,6 +1,8 @@
 #include "autograder/cases/cases.h"
 
 #include <algorithm>
+#include <array>
+#include <ranges>
 
 namespace raft::autograder {
 namespace {
@@ -28,12 +30,10 @@ void letCandidateStartFirst(Trial& trial, ServerId candidate, const ServerSet& v
   trial.resume(voters);
 }
 
-}  // namespace
-
-const std::vector<TestCase>& allTests() {
+std::vector<TestCase> raftTests() {
   using enum Stage;
   using enum TestCase::Needs;
-  static const std::vector<TestCase> tests = {
+  return {
       {"election", "A leader is elected", Challenge, testElection},
       {.name = "stable-leader",
        .title = "A leader stays while nothing fails",
@@ -74,20 +74,14 @@ const std::vector<TestCase>& allTests() {
       {"deposed-read", "A deposed leader answers no read", Clients, testDeposedRead},
       {"retry", "A command that is retried is applied once", Clients, testRetry},
       {"many-clients", "Clients read and retry among faults", Clients, testManyClients},
-      {"kv-calls", "Clerks write and read, one at a time", Service, testOneClerk},
-      {"kv-clerks", "Clerks work at the same time", Service, testManyClerks},
-      {"kv-retry", "A clerk retries after a lost reply", Service, testLostReply},
-      {"kv-deposed", "A deposed leader gets reads and writes", Service, testDeposedService},
-      {"kv-restart", "Servers restart while clerks wait", Service, testServiceRestart},
-      {"kv-faults", "Clerks work among faults", Service, testServiceFaults},
-      {"kv-install", "A server that has installed a snapshot leads", ServiceSnapshots,
-       testServiceSnapshot},
-      {"kv-restore", "All servers restart from snapshots", ServiceSnapshots,
-       testServiceSnapshotRestart},
-      {"kv-size", "Many writes need little room", ServiceSnapshots, testServiceSize, 3},
-      {"kv-snapshot-faults", "Clerks work among faults and snapshots", ServiceSnapshots,
-       testServiceFaults},
   };
+}
+
+}  // namespace
+
+const std::vector<TestCase>& allTests() {
+  static const std::vector<TestCase> tests =
+      std::array{raftTests(), serviceTests()} | std::views::join | std::ranges::to<std::vector>();
   return tests;
 }
 

@@ -97,15 +97,7 @@ bool testRetry(Trial& trial);
 bool testManyClients(Trial& trial);
 
 // service.cpp
-bool testOneClerk(Trial& trial);
-bool testManyClerks(Trial& trial);
-bool testLostReply(Trial& trial);
-bool testDeposedService(Trial& trial);
-bool testServiceRestart(Trial& trial);
-bool testServiceFaults(Trial& trial);
-bool testServiceSnapshot(Trial& trial);
-bool testServiceSnapshotRestart(Trial& trial);
-bool testServiceSize(Trial& trial);
+std::vector<TestCase> serviceTests();
 
 // copies.cpp
 bool testCountedCopy(Trial& trial);

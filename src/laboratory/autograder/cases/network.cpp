@@ -88,7 +88,7 @@ void askLoserLate(Trial& trial) {
 }
 
 // A request for one entry arrives after the next entry is committed, and before the followers learn
-// of that. Then the leader is cut off. Followers that cut their log at the end of a request lose it.
+// of that. Then the leader is cut off. Followers that cut their log after a request lose it.
 void overtakeRequest(Trial& trial) {
   const ServerId leader = trial.demand(Demand::Progress);
   const ServerSet followers = trial.all() - ServerSet{leader};

@@ -128,8 +128,6 @@ void splitServers(Trial& trial, const ServerSet& some, const ServerSet& others) 
   trial.cutAll(others, some);
 }
 
-}  // namespace
-
 bool testOneClerk(Trial& trial) {
   Clerks clerks(trial);
   clerks.get(1, "x");
@@ -271,6 +269,27 @@ bool testServiceSize(Trial& trial) {
   }
   trial.demand(Demand::SmallStore);
   return clerks.readAll();
+}
+
+}  // namespace
+
+std::vector<TestCase> serviceTests() {
+  using enum Stage;
+  return {
+      {"kv-calls", "Clerks write and read, one at a time", Service, testOneClerk},
+      {"kv-clerks", "Clerks work at the same time", Service, testManyClerks},
+      {"kv-retry", "A clerk retries after a lost reply", Service, testLostReply},
+      {"kv-deposed", "A deposed leader gets reads and writes", Service, testDeposedService},
+      {"kv-restart", "Servers restart while clerks wait", Service, testServiceRestart},
+      {"kv-faults", "Clerks work among faults", Service, testServiceFaults},
+      {"kv-install", "A server that has installed a snapshot leads", ServiceSnapshots,
+       testServiceSnapshot},
+      {"kv-restore", "All servers restart from snapshots", ServiceSnapshots,
+       testServiceSnapshotRestart},
+      {"kv-size", "Many writes need little room", ServiceSnapshots, testServiceSize, 3},
+      {"kv-snapshot-faults", "Clerks work among faults and snapshots", ServiceSnapshots,
+       testServiceFaults},
+  };
 }
 
 }  // namespace raft::autograder
