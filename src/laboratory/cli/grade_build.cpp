@@ -37,7 +37,7 @@ bool hasFile(const fs::path& directory, bool (*isWanted)(const fs::path&)) {
 
 std::optional<Recipe> recipeFor(const Options& options) {
   const fs::path directory = options.command[0];
-  const Recipe lab = {
+  Recipe lab = {
       "mit", R"(sh "$2/build.sh" "$1" "$3" "$4")", {"./program"}, true, R"(sh "$2/build.sh")"};
   if (!options.skeleton.empty()) return lab;
   const std::string copy = R"(cp -RPf "$1/." .; chmod -R u+w .; find . -xtype l -delete; )";
