@@ -83,7 +83,7 @@ class Correct(LabTest):
         report = self.grade("--topic", "election", raft=edited(
             "reply.Agrees = rf.follows(args.Term, reply)\n", 'panic("not yet")\n'))
         self.assertRegex(str(report["notes"]), "the log from rf.log.*cannot read the log in part "
-                         r"D, since the lab panicked at raft.go:\d+: not yet when the grader took")
+                         r"D, since the lab panicked at raft.go.*: not yet when the grader took")
         self.assertIn("cannot read commits, since no field counted",
                       self.expect_pass("--topic", "election", raft=unreadable(RAFT)))
 

@@ -217,10 +217,11 @@ func (c *probeCluster) compact() {
 	if c.profile.save(); !c.profile.Snapshots {
 		return
 	}
+	c.commit(4)
 	old := c.leader()
 	c.isCut[old] = true
-	c.commit(1)
-	c.commit(4)
+	c.commit(0) // the term is newer than the snapshot's
+	c.commit(2) // the next snapshot ends with the first entry of that term
 	c.isCut[old] = false
 	c.observeAll()
 	c.commit(2)
