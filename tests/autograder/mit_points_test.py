@@ -3,37 +3,55 @@ import itertools
 
 from autograder import mit_test
 from autograder.mit_labs import MISTAKES, SERVICE_MISTAKES, edited, unreadable
-from autograder.support import add_case
+from autograder.support import add_case, outcomes
 from support.marks import THOROUGH, mark
 
-MARK = mark(tier=THOROUGH, sanitizers=False, computes=True, each_alone=True, timeout=14400)
+MARK = mark(tier=THOROUGH, sanitizers=False, computes=True, each_alone=True, timeout=3600)
+OF_PART_D = [name for name, (test, *_) in MISTAKES.items() if test.startswith("snapshot")]
 
 
 class Points(mit_test.LabTest):
-    def points(self, *flags, **lab):
-        return self.grade("--fair", "--keep-going", *flags, **lab)["points"]
+    def lost(self, topic, **lab):
+        """The tests that earn no point."""
+        report = self.grade("--fair", "--keep-going", "--topic", topic, **lab)
+        return {name for name, word in outcomes(report).items() if word != "passed"}
 
     def check_hidden(self, test, _, *edits):
-        raft = edited(*edits)
-        self.assertEqual([self.points("--topic", test, raft=each)
-                          for each in (raft, unreadable(raft))], [0, 0])
+        for raft in edited(*edits), unreadable(edited(*edits)):
+            self.assertEqual(self.lost(test, raft=raft), {test})
 
-    def check_pairs(self, names, points_with):
-        alone = {name: points_with(name) for name in names}
-        for pair in itertools.combinations(names, 2):
-            with self.subTest(pair):
-                self.assertLessEqual(points_with(*pair), min(alone[name] for name in pair))
+    def check_pairs(self, topic, pairs, lab_with):
+        """A test's result depends on no other test, so those that each mistake fails come first."""
+        alone = {name: self.lost(topic, **lab_with(name)) for name in set().union(*pairs)}
+        for pair in pairs:
+            lab, (one, other) = lab_with(*pair), (alone[name] for name in pair)
+            least = max(len(one), len(other))
+            if len(self.lost(",".join(sorted(one | other)), **lab)) < least:
+                with self.subTest(pair):
+                    self.assertGreaterEqual(len(self.lost(topic, **lab)), least)
+
+    def check_raft(self, topic, names):
+        self.check_pairs(topic, list(itertools.combinations(names, 2)), lambda *pair: {
+            "raft": unreadable(edited(*(edit for name in pair for edit in MISTAKES[name][2:])))})
 
     def test_pairs_in_raft(self):
-        self.check_pairs(MISTAKES, lambda *names: self.points(raft=unreadable(edited(
-            *(edit for name in names for edit in MISTAKES[name][2:])))))
+        self.check_raft("A,B,C", [name for name in MISTAKES if name not in OF_PART_D])
 
-    def test_pairs_in_the_service(self):
-        for year in 2024, 2025:
-            names = [name for name, (its, *_) in SERVICE_MISTAKES.items() if its <= year]
-            self.check_pairs(names, lambda *names, year=year: self.points(
-                "--topic", "kv,kv-snapshots", year=year,
-                service=[edit for name in names for edit in SERVICE_MISTAKES[name][3:]]))
+    def test_pairs_in_part_d(self):
+        self.check_raft("D", OF_PART_D)
+
+    def check_service(self, year):
+        pairs = [pair for pair in itertools.combinations(SERVICE_MISTAKES, 2)
+                 if max(SERVICE_MISTAKES[name][0] for name in pair) == year]
+        self.check_pairs("kv,kv-snapshots", pairs, lambda *pair: {
+            "year": year,
+            "service": [edit for name in pair for edit in SERVICE_MISTAKES[name][3:]]})
+
+    def test_pairs_with_appends(self):
+        self.check_service(2024)
+
+    def test_pairs_with_versions(self):
+        self.check_service(2025)
 
 
 for name, mistake in MISTAKES.items():
