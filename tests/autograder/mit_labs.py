@@ -149,7 +149,7 @@ MISTAKES = {
     "stale candidate": ("log-check", "up to date", "&& !isBehind", "&& (true || isBehind)"),
     "unsaved vote": ("restart", "stored", "&rf.term, &rf.votedFor,", "&rf.term,"),
     "late request cuts the log": ("old-messages", "keeps", "if !rf.has(entry)",
-                                  "if entry.Index > rf.log[0].Index"),
+                                  "if !rf.has(entry) || entry.Index > rf.log[0].Index"),
     "figure 8": ("figure-8", "own term", " && rf.from(index)[0].Term == rf.term", ""),
     "snapshot lost in a restart": ("snapshot-restart", "snapshot",
                                    "rf.log, rf.snapshot, rf.committed = []Entry{{}}, "

@@ -8,6 +8,9 @@ from support.marks import THOROUGH, mark
 
 MARK = mark(tier=THOROUGH, sanitizers=False, computes=True, each_alone=True, timeout=3600)
 OF_PART_D = [name for name, (test, *_) in MISTAKES.items() if test.startswith("snapshot")]
+# The first of these mistakes puts the code with the second out of use, so the lab has only one.
+UNUSED_WITH = {"no table": "one id for all clerks",
+               "reply before the commit": "retry without a reply"}
 
 
 class Points(mit_test.LabTest):
@@ -26,7 +29,9 @@ class Points(mit_test.LabTest):
         for pair in pairs:
             lab, (one, other) = lab_with(*pair), (alone[name] for name in pair)
             least = max(len(one), len(other))
-            if len(self.lost(",".join(sorted(one | other)), **lab)) < least:
+            if UNUSED_WITH.get(pair[0]) == pair[1]:
+                self.assertEqual(self.lost(topic, **lab), one)
+            elif len(self.lost(",".join(sorted(one | other)), **lab)) < least:
                 with self.subTest(pair):
                     self.assertGreaterEqual(len(self.lost(topic, **lab)), least)
 

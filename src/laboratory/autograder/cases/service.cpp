@@ -15,7 +15,14 @@ constexpr std::size_t largeValueBytes = 1000;  // the adapter's maxraftstate
 // Begins calls. Only finish() and await() wait for them.
 class Clerks {
  public:
-  explicit Clerks(Trial& trial) : trial_(trial) {}
+  // ErrMaybe fits any history, and only a write before the first fault shows that it is needless.
+  explicit Clerks(Trial& trial) : trial_(trial) {
+    if (!hasVersions()) return;
+    get(1, "first");
+    finish();
+    put(1, "first");
+    finish();
+  }
 
   ServerSet node() const { return {clerksNodeOf(trial_.record())}; }
   ServerSet servers() const { return trial_.all() - node(); }
