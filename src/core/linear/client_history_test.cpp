@@ -93,6 +93,26 @@ TEST(ClientHistory, AnAppendMayTellWhatItMade) {
             "the value can only have been \"abc\".");
 }
 
+TEST(ClientHistory, ALostAppendIsFoundAfterAWriteAndAmongTimeouts) {
+  ClientHistory history(ObjectKind::KeyValue);
+  history.responded(history.called(0, Function::Write, "k", ""));
+  std::string all;
+  for (std::uint32_t i = 0; i < 20'000; i += 2) {
+    const std::string one = "[" + std::to_string(i) + "]";
+    const OperationId first = history.called(1, Function::Append, "k", one);
+    const OperationId second = history.called(2, Function::Append, "k", one + "+");
+    history.responded(first);
+    if (i % 1000 != 0) history.responded(second);
+    all += (i == 15'002 ? "" : one) + (i % 2000 == 0 ? "" : one + "+");
+  }
+  const OperationId read = history.called(1, Function::Read, "k");
+  history.read(read, all);
+  std::uint64_t looks = 0;
+  const Judgement judged = judge(history, {.stop = [&] { return ++looks > 5000; }});
+  EXPECT_EQ(judged.verdict, Verdict::NotLinearizable);
+  EXPECT_EQ(judged.culprit, read);
+}
+
 TEST(ClientHistory, OfALogTellsPositions) {
   ClientHistory history(ObjectKind::Log);
   history.appended(history.called(0, Function::Append, "", "a"), 1);

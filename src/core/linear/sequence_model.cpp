@@ -83,13 +83,14 @@ class SequenceModel final : public ObjectModel {
   }
 
   bool begins(const std::vector<Known>& known) override {
-    observers_ = wholeReads_ = 0;
+    observers_ = wholeReads_ = writes_ = 0;
     readers_.assign(lists_.size(), 0);
     countAll(known);
-    appendsAlone_ = initial_ == absent;
+    appendsAlone_ = initial_ == absent && writes_ == 0;
+    seesDeadStates_ = false;
     for (OperationId i = 0; i < known.size(); ++i) {
-      const bool appends = onlyReads(i) || part_[i].function == Function::Append;
-      appendsAlone_ = appendsAlone_ && (appends || known[i] == Known::Nothing);
+      const bool compares = part_[i].outcome == Outcome::Mismatch || seen_[i] == noState;
+      seesDeadStates_ = seesDeadStates_ || (observes(i) && compares);
     }
     living_ = {};
     for (const StateId state : {absent, empty}) living_.numberOf(lists_[state].hash);
@@ -105,7 +106,8 @@ class SequenceModel final : public ObjectModel {
     if (before == after) return true;
     if (!hasResponse(operation) && observers_ == 0) return false;
     // An append of an empty string to nothing: reads of it may come before and after.
-    if (!appendsAlone_ || after == empty) return true;
+    if (after == empty) return true;
+    if (!appendsAlone_) return lives(after) || mayDie(operation);
     // Values never become shorter.
     if (before < readers_.size() && readers_[before] != 0) return false;
     if (wholeReads_ != 0 && !lives(after)) return false;
@@ -187,7 +189,17 @@ class SequenceModel final : public ObjectModel {
     if (onlyReads(operation)) return part_[operation].result != untold;
     return seen_[operation] != noState || isClaim(operation) || needsKey(operation);
   }
+  bool writes(OperationId operation) const {
+    return !onlyReads(operation) && part_[operation].function != Function::Append;
+  }
+  // Whether the search goes on after this operation has led to a dead state. An append without a
+  // response can be left out instead, and only a write leads to a value that is read.
+  bool mayDie(OperationId operation) const {
+    if (seesDeadStates_) return true;
+    return (hasResponse(operation) || writes(operation)) && (writes_ != 0 || wholeReads_ == 0);
+  }
   void count(OperationId operation, std::uint32_t difference) override {
+    if (writes(operation)) writes_ += difference;
     if (!observes(operation)) return;
     observers_ += difference;
     const StateId state = seen_[operation];
@@ -253,6 +265,8 @@ class SequenceModel final : public ObjectModel {
   std::uint32_t observers_ = 0;   // operations to be placed whose response depends on the state
   std::uint32_t wholeReads_ = 0;  // of those, the ones in seen_
   std::vector<std::uint32_t> readers_ = {};  // the same by state
+  std::uint32_t writes_ = 0;                 // operations to be placed that may replace the value
+  bool seesDeadStates_ = false;              // a response may need one, such as a mismatch
   bool appendsAlone_ = false;                // then each read begins with every earlier one
   std::vector<OperationId> claims_ = {};     // the operation whose response names the position
   // The hashes of all values with which a read or expected value begins. If there are writes, too,
