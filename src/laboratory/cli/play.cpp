@@ -72,17 +72,24 @@ Outcome play(scenario::Run& run, trace::FactSink* sink, const std::function<bool
   trace::Evidence evidence(sink);
   for (const properties::Property each : run.scenario().violates)
     evidence.expect(properties::nameOf(each));
-  trace::Narrator narrator(evidence, run.names());
+  Outcome out = playForResult(run, &evidence, pulse);
+  const std::vector<properties::Violation>& violations = out.result.violations;
+  if (!violations.empty()) out.ledThere = evidence.of(violations[0].time, violations[0].servers);
+  return out;
+}
+
+Outcome playForResult(scenario::Run& run, trace::FactSink* sink,
+                      const std::function<bool()>& pulse) {
+  std::optional<trace::Narrator> narrator;
+  if (sink != nullptr) narrator.emplace(*sink, run.names());
   const std::optional<properties::Violation> broken = scenario::brokenBy(run, [&] {
     while (!run.done() && !interrupted()) {
-      run.advance(&narrator);
+      run.advance(narrator ? &*narrator : nullptr);
       if (!pulse()) break;
     }
   });
   Outcome out{.result = run.result(), .complete = run.done() || broken, .concluded = run.done()};
-  std::vector<properties::Violation>& violations = out.result.violations;
-  if (broken) violations.push_back(*broken);
-  if (!violations.empty()) out.ledThere = evidence.of(violations[0].time, violations[0].servers);
+  if (broken) out.result.violations.push_back(*broken);
   return out;
 }
 

@@ -20,6 +20,10 @@ struct Outcome {
 // Sends the facts to `sink`, unless it is null. Calls `pulse` after each event, and stops if it
 // returns false.
 Outcome play(
+    scenario::Run& run, trace::FactSink* sink,
+    const std::function<bool()>& pulse = [] { return true; });
+// As play(), without Outcome::ledThere. Without a sink it is much faster, since no facts are made.
+Outcome playForResult(
     scenario::Run& run, trace::FactSink* sink = nullptr,
     const std::function<bool()>& pulse = [] { return true; });
 

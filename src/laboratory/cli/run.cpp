@@ -57,6 +57,18 @@ int draw(const Loaded& loaded, Diagram kind, const std::string& stretch, const O
   return exitFails;
 }
 
+// Counting takes a small part of the time of recording, so a long run gets a quick refusal.
+bool hasMoreFacts(const Loaded& loaded, const Options& options, std::size_t most) {
+  struct Counter : trace::FactSink {
+    void told(const trace::Fact&) override { ++facts; }
+    bool readsReasons() const override { return false; }
+    std::size_t facts = 0;
+  } counter;
+  Run run(loaded.scenario, options.run);
+  playForResult(run, &counter, [&] { return counter.facts <= most; });
+  return counter.facts > most;
+}
+
 // Writes all runs as one HTML file. Prints a line with the outcome of each.
 int writePage(const std::vector<Loaded>& scenarios, const Options& options) {
   constexpr std::size_t mostFacts = 500'000;
@@ -64,18 +76,18 @@ int writePage(const std::vector<Loaded>& scenarios, const Options& options) {
   std::string outcomes;
   int code = exitHolds;
   for (const Loaded& loaded : scenarios) {
-    Run run(loaded.scenario, options.run);
-    page::Recording recording(run, /*checks=*/!options.abridged);
-    const Outcome outcome = play(run, &recording, [&] {
-      recording.advanced();
-      return recording.facts() <= mostFacts;
-    });
-    if (recording.facts() > mostFacts) {
+    if (hasMoreFacts(loaded, options, mostFacts)) {
       return refuse(
           "{}: more than {} facts are too many for a page: end the run earlier, as with --until "
           "500ms, or leave clients out",
           loaded.path, mostFacts);
     }
+    Run run(loaded.scenario, options.run);
+    page::Recording recording(run, /*checks=*/!options.abridged);
+    const Outcome outcome = play(run, &recording, [&] {
+      recording.advanced();
+      return true;
+    });
     if (!outcome.complete) return exitInterrupted;
     if (isRefused(loaded, outcome.result)) return exitBadInput;
     runs.push_back(recording.finish(loaded.path, loaded.text));

@@ -91,7 +91,7 @@ class Sweep {
     scenario::RunOptions settings = options_.run;
     settings.seed = options_.seeds->first + job % seeds_;
     scenario::Run run(scenarios_[job / seeds_].scenario, settings);
-    return play(run);
+    return playForResult(run);
   }
 
   std::string tell(std::uint64_t job, const scenario::Result& result) {

@@ -67,6 +67,15 @@ Outcome tellJson(const Loaded& loaded, const Options& options) {
   return out;
 }
 
+// Only the report of a violation needs facts, so such a run is played once more.
+Outcome playQuietly(const Loaded& loaded, const Options& options) {
+  scenario::Run run(loaded.scenario, options.run);
+  Outcome outcome = playForResult(run);
+  if (outcome.result.violations.empty() || interrupted()) return outcome;
+  scenario::Run again(loaded.scenario, options.run);
+  return play(again, nullptr);
+}
+
 }  // namespace
 
 std::string titleOf(const Loaded& loaded) {
@@ -95,8 +104,7 @@ int playAll(const std::vector<Loaded>& scenarios, const Options& options,
       outcome = tellJson(loaded, options);
     } else if (options.quiet || !summary.empty()) {
       print(summary);
-      scenario::Run run(loaded.scenario, options.run);
-      outcome = play(run);
+      outcome = playQuietly(loaded, options);
       const bool matters = options.quiet || !outcome.result.passed() || !outcome.complete;
       if (!isRefused(loaded, outcome.result) && matters) print(inShort(loaded, outcome, options));
     } else {

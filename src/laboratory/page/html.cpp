@@ -13,11 +13,14 @@ namespace raft::page {
 
 namespace {
 
-// As `gzip -9` makes it, without a name and a time: equal text gives equal bytes.
-std::string zipped(std::string_view text) {
+// The data of a run is large, and a higher level would take most of the time for its page.
+constexpr int levelOfRuns = 3;
+
+// As gzip makes it, without a name and a time: equal text gives equal bytes.
+std::string zipped(std::string_view text, int level) {
   z_stream stream{};
   constexpr int asGzip = 15 + 16;
-  int code = deflateInit2(&stream, Z_BEST_COMPRESSION, Z_DEFLATED, asGzip, 9, Z_DEFAULT_STRATEGY);
+  int code = deflateInit2(&stream, level, Z_DEFLATED, asGzip, 9, Z_DEFAULT_STRATEGY);
   RAFT_ASSERT(code == Z_OK, "zlib has the memory that it needs");
   std::string out;
   char buffer[1 << 16];
@@ -60,9 +63,10 @@ std::string base64(std::string_view bytes) {
 }
 
 // An element that no browser runs or shows, with the data as base64 of gzip, for ui/data/packed.ts.
-std::string dataElement(std::string_view id, std::string_view data) {
+std::string dataElement(std::string_view id, std::string_view data,
+                        int level = Z_BEST_COMPRESSION) {
   return std::format("<script type=\"text/plain\" id=\"{}\">{}</script>\n", id,
-                     base64(zipped(data)));
+                     base64(zipped(data, level)));
 }
 
 // Stands before the data, so that the browser shows it at once, until the page replaces it. It is
@@ -121,7 +125,7 @@ std::string asMarkup(std::string_view text) {
 std::string htmlOf(std::string_view title, const std::vector<std::string>& runs) {
   const std::string data = "{\"runs\":[" + text::joined(runs, ",") + "]}";
   return htmlOf({title, script, scriptHash, std::format("<style>{}</style>\n", style),
-                 dataElement("runs", data)});
+                 dataElement("runs", data, levelOfRuns)});
 }
 
 std::string htmlOf(std::string_view title, std::string_view scenarios, const Lab& lab) {

@@ -19,6 +19,14 @@ std::optional<ServerId> keeperIn(const explain::View& view) {
 
 }  // namespace
 
+// Its place among the texts: most answers are given again and again.
+template <class Text>
+std::size_t Recording::textOf(const Text& text) {
+  const auto [at, isNew] = places_.try_emplace(text, places_.size());
+  if (isNew) data_.texts.push_back(text);
+  return at->second;
+}
+
 // The questions that make sense now, each with its answer. They hold until the next ones.
 void Recording::noteAnswers() {
   const explain::View view = run_.view();
@@ -67,14 +75,6 @@ void Recording::noteAnswers() {
   if (answered_ == all) return;
   data_.answers.push_back({count_ == 0 ? 0 : count_ - 1, all});
   answered_ = std::move(all);
-}
-
-// Its place among the texts: most answers are given again and again.
-std::size_t Recording::textOf(const Json& text) {
-  const std::string key = compactJson(text);
-  const auto [at, isNew] = places_.try_emplace(key, places_.size());
-  if (isNew) data_.texts.push_back(text);
-  return at->second;
 }
 
 }  // namespace raft::page

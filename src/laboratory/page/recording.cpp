@@ -140,7 +140,8 @@ void Recording::told(const Fact& fact) {
     data_.marks.emplace_back(place, RunData::Mark::Commit);
   }
   const auto* started = fact.as<trace::Started>();
-  const auto rank = std::ranges::find(noted, trace::kindName(fact)) - std::begin(noted);
+  const auto rank =
+      std::ranges::find(noted, std::string_view(trace::kindName(fact))) - std::begin(noted);
   const bool isTold = checks_ || !trace::isCheck(fact);
   if (isTold && rank < std::ssize(noted) && (!commit || isFirst) && (!started || started->again)) {
     data_.notes.push_back({place, static_cast<int>(rank)});
@@ -160,15 +161,18 @@ void Recording::told(const Fact& fact) {
 
 void Recording::noteState(ServerId server, std::size_t place) {
   Known& known = servers_[server.value];
-  Json state = stateOf(run_.world(), server, names_);
-  Json patch = patchOf(known.state, state);
+  Counters counters = Counters::of(run_.world(), server);
+  std::optional<Json> small = counters.patchSince(known.counters, names_);
+  Json patch =
+      small ? std::move(*small) : patchOf(known.state, stateOf(run_.world(), server, names_));
+  if (!patch.empty()) known.state.merge_patch(patch);
   if (patch.contains("deadline") && !patch["deadline"].is_null()) {
     patch["timerSet"] = run_.world().now().count();
   }
   const Log& log = run_.world().server(server).log;
   if (Json entries = logPatch(known.log, log); !entries.empty()) patch["log"] = std::move(entries);
   if (!patch.empty()) data_.changes.push_back({place, server, std::move(patch)});
-  known.state = std::move(state);
+  known.counters = std::move(counters);
   known.log = log;
   known.deadline = run_.world().deadline(server);
   known.fact = place;
@@ -176,7 +180,7 @@ void Recording::noteState(ServerId server, std::size_t place) {
 
 // The entries by index; those that a snapshot stands for, or that were deleted, are null.
 Json Recording::logPatch(const Log& before, const Log& now) const {
-  Json patch = Json::object();
+  Json patch;
   const auto drop = [&](Index first, Index last) {
     for (Index i = first; i <= last; ++i) patch[trace::text(i.value)] = nullptr;
   };

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <tuple>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "page/run_data.h"
@@ -45,6 +46,7 @@ class Recording : public trace::FactSink {
  private:
   struct Known {  // the state of a server on the page
     Json state = Json::object();
+    Counters counters = {};
     Log log = {};
     Time deadline = {};
     std::size_t fact = 0;  // its latest
@@ -60,7 +62,8 @@ class Recording : public trace::FactSink {
   void noteNetwork(std::size_t place);
   void noteMessage(const trace::Fact& fact, std::size_t place);
   void noteAnswers();
-  std::size_t textOf(const Json& text);
+  template <class Text>
+  std::size_t textOf(const Text& text);
 
   const scenario::Run& run_;
   trace::Names names_;
@@ -77,9 +80,10 @@ class Recording : public trace::FactSink {
   std::size_t countAtEvent_ = 0;             // after the latest event
   std::size_t delays_ = 0;
   std::size_t stepsDone_ = 0;
-  Json answered_ = nullptr;                    // the latest answer
-  std::size_t answeredAt_ = 0;                 // the number of changes then
-  std::map<std::string, std::size_t> places_;  // of the texts of all parts
+  Json answered_ = nullptr;     // the latest answer
+  std::size_t answeredAt_ = 0;  // the number of changes then
+  // Of the texts of all parts: questions and answers.
+  std::map<std::variant<std::string, explain::Answer>, std::size_t> places_;
 };
 
 }  // namespace raft::page

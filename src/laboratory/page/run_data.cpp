@@ -37,15 +37,28 @@ Json itemJson(std::pair<std::size_t, RunData::Mark> mark) {
 
 Json itemJson(RunData::Note note) { return {note.place, note.rank}; }
 
-Json itemJson(RunData::Change change) {
-  return {change.place, change.server.value, std::move(change.patch)};
+void appendItem(std::string& json, const RunData::Change& change) {
+  json.append("[").append(std::to_string(change.place)).append(",");
+  json.append(std::to_string(change.server.value)).append(",").append(change.patch).append("]");
 }
 
-Json itemJson(RunData::Flight flight) {
-  Json out = {flight.sent, nullptr, "underWay"};
-  if (flight.end) out = {flight.sent, *flight.end, flight.isLost ? "lost" : "arrives"};
-  if (flight.due) out.push_back(flight.due->count());
-  return out;
+void appendItem(std::string& json, const RunData::Flight& flight) {
+  json.append("[").append(std::to_string(flight.sent)).append(",");
+  json.append(flight.end ? std::to_string(*flight.end) : "null");
+  json.append(!flight.end ? R"(,"underWay")" : flight.isLost ? R"(,"lost")" : R"(,"arrives")");
+  if (flight.due) json.append(",").append(std::to_string(flight.due->count()));
+  json.append("]");
+}
+
+// Adds a member to an object that is open. These lists are long, so they get no tree of values.
+template <class Item>
+void appendList(std::string& json, std::string_view name, const std::vector<Item>& items) {
+  json.append(",\"").append(name).append("\":[");
+  for (const Item& item : items) {
+    if (&item != items.data()) json += ',';
+    appendItem(json, item);
+  }
+  json += ']';
 }
 
 template <class Item>
@@ -62,6 +75,9 @@ Json foreignJson(const RunData::Foreign& foreign) {
 }
 
 }  // namespace
+
+RunData::Change::Change(std::size_t atPlace, ServerId ofServer, const Json& ofPatch)
+    : place(atPlace), server(ofServer), patch(compactJson(ofPatch)) {}
 
 std::string compactJson(const Json& value) {
   return value.dump(-1, ' ', false, Json::error_handler_t::replace);
@@ -82,8 +98,6 @@ std::string runJson(RunData run) {
               {"sentences", listJson(std::move(run.sentences))},
               {"marks", listJson(std::move(run.marks))},
               {"notes", listJson(std::move(run.notes))},
-              {"changes", listJson(std::move(run.changes))},
-              {"flights", listJson(std::move(run.flights))},
               {"delays", std::move(run.delays)},
               {"events", std::move(run.events)},
               {"steps", std::move(run.steps)},
@@ -96,6 +110,9 @@ std::string runJson(RunData run) {
   if (run.foreign) out["foreign"] = foreignJson(*run.foreign);
   std::string json = compactJson(out);
   json.pop_back();  // the closing brace
+  json.reserve(2 * (json.size() + run.facts.size()));
+  appendList(json, "changes", run.changes);
+  appendList(json, "flights", run.flights);
   json.append(",\"facts\":[").append(run.facts).append("]}");
   return json;
 }

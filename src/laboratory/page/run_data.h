@@ -29,9 +29,11 @@ struct RunData {
     int rank = 0;  // 0 is the most important
   };
   struct Change {
-    std::size_t place = 0;
-    ServerId server = 0;   // 0: the network
-    Json patch = nullptr;  // RFC 7396
+    Change(std::size_t atPlace, ServerId ofServer, const Json& ofPatch);
+
+    std::size_t place;
+    ServerId server;    // 0: the network
+    std::string patch;  // RFC 7396; as text, which takes far less memory
   };
   struct Flight {
     std::size_t sent = 0;                 // a place

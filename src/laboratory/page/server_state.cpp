@@ -73,6 +73,41 @@ Json stateOf(const sim::World& world, ServerId id, const Names& names) {
   return state;
 }
 
+Counters Counters::of(const sim::World& world, ServerId id) {
+  const Server& server = world.server(id);
+  Counters now = {.commitIndex = server.commitIndex,
+                  .lastApplied = server.lastApplied,
+                  .durableIndex = server.durableIndex};
+  if (world.isUp(id) && world.deadline(id) != Time::max()) now.deadline = world.deadline(id);
+  const Leader* leader = server.as<Leader>();
+  const Follower* follower = server.as<Follower>();
+  if (leader != nullptr || (follower != nullptr && !follower->beyond.canvass)) {
+    now.standing = {world.isUp(id),      world.isPaused(id), server.currentTerm,
+                    server.votedFor,     server.leader(),    server.snapshot.lastIncludedIndex,
+                    server.configuration};
+  }
+  if (leader == nullptr) return now;
+  for (ServerId peer : server.configuration.members() - ServerSet{id})
+    now.peers.push_back({peer, leader->of(peer).nextIndex, leader->of(peer).matchIndex});
+  return now;
+}
+
+std::optional<Json> Counters::patchSince(const Counters& before, const Names& names) const {
+  if (!standing || standing != before.standing) return std::nullopt;
+  Json patch;
+  if (commitIndex != before.commitIndex) patch["commitIndex"] = commitIndex.value;
+  if (lastApplied != before.lastApplied) patch["lastApplied"] = lastApplied.value;
+  if (durableIndex != before.durableIndex) patch["durableIndex"] = durableIndex.value;
+  if (deadline != before.deadline) patch["deadline"] = deadline ? Json(deadline->count()) : Json();
+  for (std::size_t i = 0; i < peers.size(); ++i) {
+    const auto& [id, next, match] = peers[i];
+    if (next != before.peers[i].nextIndex) patch["peers"][names.of(id)]["nextIndex"] = next.value;
+    if (match != before.peers[i].matchIndex)
+      patch["peers"][names.of(id)]["matchIndex"] = match.value;
+  }
+  return patch;
+}
+
 Json entryOf(const Entry& entry, const Names& names) {
   Json out = {{"term", entry.term.value}};
   if (entry.type == EntryType::Configuration) {

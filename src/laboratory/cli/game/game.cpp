@@ -1,12 +1,12 @@
 #include "cli/game/game.h"
 
-#include <deque>
 #include <format>
 #include <tuple>
 
 #include "cli/game/advice.h"
 #include "cli/game/move.h"
 #include "cli/game/outcome.h"
+#include "cli/game/writes.h"
 #include "cli/tell.h"
 #include "scenario/language/print.h"
 #include "scenario/yaml.h"
@@ -76,6 +76,7 @@ std::vector<std::string> stepLines(std::string_view saved) {
 struct Game::Playback {
   Playback(const std::string& yaml, const Options& options)
       : played(readValid(yaml)),
+        commands(commandsOf(played)),
         run(played),
         story({.names = run.names(),
                .servers = run.world().size(),
@@ -100,6 +101,7 @@ struct Game::Playback {
   }
 
   scenario::Scenario played;
+  scenario::Commands commands;  // of its steps
   scenario::Run run;
   std::string page;
   trace::Story story;
@@ -109,8 +111,8 @@ struct Game::Playback {
 };
 
 Game::Game(const Options& options) : options_(options) {
-  Script first{options.servers, options.run.seed.value_or(1), "", longestSettling};
-  first.until = settledAt(Playback(yamlOf(first), options_).run.world());
+  Script first{options.servers, options.run.seed.value_or(1), 0, longestSettling};
+  first.until = settledAt(Playback(yamlOf(first, ""), options_).run.world());
   history_.push_back(first);
   playback_ = std::make_unique<Playback>(yaml(), options_);
   playback_->playUntil(now());
@@ -118,41 +120,66 @@ Game::Game(const Options& options) : options_(options) {
 
 Game::~Game() = default;
 
-// A copy of the run tries the move. Its reasons speak of the cluster, not of lines in a file.
+// Only the new steps are read, so a late move takes no longer than an early one.
 std::string Game::make(std::span<const Clause> actions) {
   if (run().done()) return "the run has ended: expected undo";
+  scenario::Scenario& played = playback_->played;
+  const std::size_t earlier = played.steps.size();
   Script next = history_.back();
+  std::string wrong = tryOut(actions, next);
+  // As strictly as `raftlab run`.
+  if (wrong.empty())
+    wrong = firstContradiction(played, earlier).value_or(scenario::Mistake()).message;
+  if (!wrong.empty()) {
+    played.steps.resize(earlier);
+    playback_->commands = commandsOf(played);
+    steps_.resize(history_.back().stepBytes);
+    return wrong;
+  }
+  played.until = next.until;
+  playback_->playUntil(next.until);
+  history_.push_back(std::move(next));
+  return {};
+}
+
+// Adds the steps of a move, which a copy of the run tries. Its reasons speak of the cluster, not of
+// lines in a file.
+std::string Game::tryOut(std::span<const Clause> actions, Script& next) {
   scenario::Run trial = run();
-  std::deque<scenario::Read> reads;  // the trial refers to them
   for (const Clause& action : actions) {
     if (action.verb == Verb::Wait) break;
     if (action.isTemporary) next.beforeFault = std::make_shared<const sim::World>(trial.world());
     const auto [steps, wrong] = action.verb == Verb::EndFault
                                     ? scenario::Parsed<Steps>{stepsBackTo(*next.beforeFault, trial)}
-                                    : stepsOf(action, trial);
+                                    : stepsOf(action, trial, playback_->commands);
     if (!steps) return withHelp(wrong, action);
-    for (const std::string& step : *steps)
-      next.steps += std::format("  - at: {}\n    {}\n", scenario::durationText(now()), step);
-    const scenario::Read& read = reads.emplace_back(
-        scenario::readYaml(yamlOf(next), scenario::Contradictions::AreLeftToTheRun));
-    if (!read.scenario) return withHelp(read.mistakes.front().message, action);
-    trial.goOnWith(*read.scenario);
+    if (const std::string unread = addSteps(*steps, next); !unread.empty())
+      return withHelp(unread, action);
     performSteps(trial, nullptr);
     const scenario::Result result = trial.result();
     if (!result.failures.empty()) return result.failures.front().instead;
   }
-  if (actions.back().verb == Verb::Wait) {
-    const auto [time, wrong] = parseWait(actions.back().rest);
-    if (!time) return withHelp(wrong, actions.back());
-    next.until = now() + *time;
-  } else {
+  if (actions.back().verb != Verb::Wait) {
     next.until = std::max(now(), settledAt(trial.world()));
+    return {};
   }
-  scenario::Read saved = scenario::readYaml(yamlOf(next));  // as strictly as `raftlab run`
-  if (!saved.scenario) return saved.mistakes.front().message;
-  playback_->played = std::move(*saved.scenario);
-  playback_->playUntil(next.until);
-  history_.push_back(std::move(next));
+  const auto [time, wrong] = parseWait(actions.back().rest);
+  if (!time) return withHelp(wrong, actions.back());
+  next.until = now() + *time;
+  return {};
+}
+
+std::string Game::addSteps(const std::vector<std::string>& steps, Script& next) {
+  std::string lines;
+  for (const std::string& step : steps)
+    lines += std::format("  - at: {}\n    {}\n", scenario::durationText(now()), step);
+  const scenario::Read read =
+      scenario::readYaml(yamlOf(next, lines), scenario::Contradictions::AreLeftToTheRun);
+  if (!read.scenario) return read.mistakes.front().message;
+  playback_->played.steps.append_range(read.scenario->steps);
+  const scenario::Commands added = commandsOf(*read.scenario);
+  for (const std::string& command : added.all()) playback_->commands.add(command);
+  next.stepBytes = steps_.append(lines).size();
   return {};
 }
 
@@ -166,16 +193,17 @@ std::string Game::load(const std::string& saved) {
   std::vector<Script> moves;
   Script script{given.world.servers, given.world.seed};
   std::size_t steps = 0;
+  std::string text;
   for (const std::string& line : stepLines(saved)) {
     if (line.starts_with("  - at:") && steps < given.steps.size()) {
       script.until = given.steps[steps++].time.value_or(Time(0));
       if (moves.empty() || moves.back().until != script.until) moves.push_back(script);
     }
-    script.steps += line;
+    script.stepBytes = text.append(line).size();
   }
   script.until = given.until.value_or(Time(0));
   moves.push_back(script);
-  std::optional<scenario::Scenario> same = scenario::readYaml(yamlOf(script)).scenario;
+  std::optional<scenario::Scenario> same = scenario::readYaml(yamlOf(script, text)).scenario;
   if (same) std::tie(same->title, same->about) = std::tie(given.title, given.about);
   constexpr Duration longestGame = std::chrono::hours(1);
   if (!same || textOf(*same) != textOf(given) || steps != given.steps.size() ||
@@ -186,6 +214,7 @@ std::string Game::load(const std::string& saved) {
   if (const scenario::Result result = trial.result(); !result.failures.empty())
     return std::format("line {}: {}", result.failures[0].at.line, result.failures[0].instead);
   history_ = std::move(moves);
+  steps_ = std::move(text);
   replay();
   return {};
 }
@@ -193,6 +222,7 @@ std::string Game::load(const std::string& saved) {
 std::uint64_t Game::undo(std::uint64_t moves) {
   const std::uint64_t count = std::min<std::uint64_t>(moves, history_.size() - 1);
   history_.resize(history_.size() - count);
+  steps_.resize(history_.back().stepBytes);
   if (count > 0) replay();
   return count;
 }
@@ -217,10 +247,10 @@ scenario::Explanation Game::why(const scenario::Condition& asked) const {
 const scenario::Run& Game::run() const { return playback_->run; }
 
 // As in the demo, the first command has index 1, and messages that leave together arrive together.
-std::string Game::yamlOf(const Script& script) {
+std::string Game::yamlOf(const Script& script, std::string_view steps) {
   return std::format("{}servers: {}\nseed: {}\nno-op: off\nnetwork: 2 ms\n{}{}until: {}\n",
-                     titleLine, script.servers, script.seed, script.steps.empty() ? "" : "steps:\n",
-                     script.steps, scenario::durationText(script.until));
+                     titleLine, script.servers, script.seed, steps.empty() ? "" : "steps:\n", steps,
+                     scenario::durationText(script.until));
 }
 
 }  // namespace raft::cli::game

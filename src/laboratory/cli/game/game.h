@@ -40,23 +40,26 @@ class Game {
   scenario::Explanation why(const scenario::Condition& asked) const;
   Time now() const { return history_.back().until; }
   // The scenario that replays the game up to now.
-  std::string yaml() const { return yamlOf(history_.back()); }
+  std::string yaml() const { return yamlOf(history_.back(), steps_); }
   const scenario::Run& run() const;
 
  private:
   struct Script {
     std::uint32_t servers;
     std::uint64_t seed;
-    std::string steps = {};  // as lines of YAML
+    std::size_t stepBytes = 0;  // its part of `steps_`
     Time until = {};
     std::shared_ptr<const sim::World> beforeFault = {};  // the last temporary one
   };
   struct Playback;
 
-  static std::string yamlOf(const Script& script);
+  static std::string yamlOf(const Script& script, std::string_view steps);
+  std::string tryOut(std::span<const Clause> actions, Script& next);
+  std::string addSteps(const std::vector<std::string>& steps, Script& next);
 
   const Options& options_;
   std::vector<Script> history_;  // after the first election, and after each move
+  std::string steps_ = {};       // of all moves, as lines of YAML
   std::unique_ptr<Playback> playback_;
 };
 

@@ -99,7 +99,8 @@ struct Translator {
   // Commands.
 
   // "SetX=10" or "SetX=10 to A". In free text, "to" may also be a word of the command.
-  Parsed<Steps> propose(std::string typed, bool mayBeFree) const {
+  Parsed<Steps> propose(std::string typed, bool mayBeFree,
+                        const scenario::Commands& earlier) const {
     if (typed.empty()) return Wrong("`send` needs a command, such as: send hello");
     const auto isWrite = [&] {
       const auto clauses = clausesOf(typed).value.value_or(std::vector<Clause>());
@@ -125,8 +126,8 @@ struct Translator {
       typed.resize(at);
       break;
     }
-    const Parsed<std::string> command = isWrite() ? parseWrite(typed, commandsOf(run.scenario()))
-                                                  : Parsed<std::string>{unquoted(typed)};
+    const Parsed<std::string> command =
+        isWrite() ? parseWrite(typed, earlier) : Parsed<std::string>{unquoted(typed)};
     if (!command.value) return Wrong("{}", command.wrong);
     const std::string quoted = text::inQuotes(*command.value);
     return {Steps{target.empty()
@@ -138,12 +139,13 @@ struct Translator {
 }  // namespace
 }  // namespace move
 
-scenario::Parsed<Steps> stepsOf(const Clause& clause, const scenario::Run& run) {
+scenario::Parsed<Steps> stepsOf(const Clause& clause, const scenario::Run& run,
+                                const scenario::Commands& commands) {
   const move::Translator to{run};
   const auto& [verb, rest, isLater, isTemporary] = clause;
   switch (verb) {
     case Verb::Write:
-    case Verb::Send: return to.propose(rest, verb == Verb::Send);
+    case Verb::Send: return to.propose(rest, verb == Verb::Send, commands);
     case Verb::Stop: return to.onServers("crash", rest, to.up);
     case Verb::Start:
     case Verb::Restart: return to.start(rest, verb == Verb::Restart);

@@ -326,6 +326,20 @@ void checkSteps(Reading& in) {
   checkNames(in);
 }
 
+std::optional<Mistake> firstContradiction(const Scenario& scenario, std::size_t firstStep) {
+  const Value nothing;
+  Reading in{.root = nothing,
+             .cast = {.servers = scenario.names},
+             .scenario = {.names = scenario.names, .world = scenario.world}};
+  Rehearsal rehearsal(in);
+  for (std::size_t i = 0; i < scenario.steps.size() && !scenario.steps[i].repeats(); ++i) {
+    if (i == firstStep) in.mistakes = {};
+    rehearsal.perform(scenario.steps[i]);
+    if (i >= firstStep && !in.mistakes.empty()) return in.mistakes.sorted().front();
+  }
+  return std::nullopt;
+}
+
 void checkSettings(Reading& in) {
   if (in.scenario.world.servers < 2) return;
   checkTiming(in);

@@ -277,6 +277,9 @@ struct Read {
 // with random steps let the run skip them (RunOptions::skipsImpossible).
 enum class Contradictions : std::uint8_t { AreMistakes, AreLeftToTheRun };
 
+// What Contradictions::AreMistakes would report first of the steps from this place on, if anything.
+std::optional<Mistake> firstContradiction(const Scenario& scenario, std::size_t firstStep);
+
 Read readScenario(const Value& root, Contradictions = Contradictions::AreMistakes);
 
 }  // namespace raft::scenario
