@@ -87,6 +87,23 @@ TEST_F(CatchUp, AFetchResumesAfterAPauseOf13Seconds) {
   EXPECT_EQ(std::ranges::count_if(late->events(), isFetch), 1);
 }
 
+TEST_F(CatchUp, TheLeaderKeepsNoEntriesForAnAbsentMemberThatNeedsASnapshot) {
+  const auto retiredBytes = [&] {
+    std::uint64_t bytes = 0;
+    for (const auto& [name, file] : leader().folder.files())
+      bytes += name.starts_with(wal::retiredPrefix) ? file.size() : 0;
+    return bytes;
+  };
+  ASSERT_TRUE(late->start());
+  writeFor(2s);
+  late->crash(Crash::Kill);
+  timeline.run(70s);  // its fetch is long over
+  for (int i = 0; i < 60; ++i)
+    ASSERT_TRUE(cluster.await(leader().call({.value = std::string(40'000, 'y')}, 5s)));
+  timeline.run(1s);
+  EXPECT_LT(retiredBytes(), 300'000);
+}
+
 // Two snapshots and twice a short log fit, but neither a long log nor the backlog.
 TEST_F(CatchUp, ASmallDiskBringsSnapshotsForwardAndKeepsTheBacklogInMemory) {
   for (SimulatedMember& member : cluster.members) {

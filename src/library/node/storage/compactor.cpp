@@ -56,6 +56,21 @@ bool Compactor::isAnyBehind(const ServerSet& followers) const {
   return leader && !those(followers & server_.configuration.members(), isBehind).empty();
 }
 
+void Compactor::giveUpAbsent(const ServerSet& connected) {
+  Leader* leader = server_.as<Leader>();
+  if (!leader || kept().bytes <= tail_.bytes || host_.now() < patientUntil_) return;
+  std::vector<SnapshotTransfer>& transfers = leader->beyond.transfers;
+  const ServerSet absent =
+      (leader->beyond.catchingUp & server_.configuration.members()) - connected;
+  const ServerSet lost = those(absent, [&](ServerId peer) {
+    return std::ranges::contains(transfers, peer, &SnapshotTransfer::to) ||
+           std::cmp_greater(leader->of(peer).beyond.unanswered,
+                            timeoutsToCatchUp * heartbeatsPerTimeout);
+  });
+  leader->beyond.catchingUp = leader->beyond.catchingUp - lost;
+  std::erase_if(transfers, [&](const SnapshotTransfer& it) { return lost.contains(it.to); });
+}
+
 void Compactor::dropUnusedBacklog(const ServerSet& connected) {
   Leader* leader = server_.as<Leader>();
   if (!leader || kept().bytes <= tail_.bytes || isAnyBehind(connected | leader->beyond.catchingUp))

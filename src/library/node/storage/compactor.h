@@ -31,6 +31,9 @@ class Compactor {
   void dropIfEvictedUpTo(Index last);
   // Whether this member leads, and one of these followers lacks a compacted entry.
   bool isAnyBehind(const ServerSet& followers) const;
+  // Keeps nothing more for a follower that is absent, and needs a snapshot anyway or has been
+  // silent for long. The newest snapshot serves it as well, unless it has begun to fetch another.
+  void giveUpAbsent(const ServerSet& connected);
   // The server itself shortens its backlog only at the next compaction.
   void dropUnusedBacklog(const ServerSet& connected);
   // The snapshot for a follower that cannot read this compacted entry. It stays the same, and its

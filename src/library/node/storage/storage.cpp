@@ -140,6 +140,7 @@ ServerSet Storage::awaitedFollowers() const {
 // On a short disk, a backlog gives way unless the history has its files. The next one stays in
 // memory, or its follower might need one snapshot after another.
 void Storage::placeBacklog() {
+  compactor_.giveUpAbsent(links_.connected());
   compactor_.dropUnusedBacklog(awaitedFollowers());
   const bool isAnyBehind = compactor_.isAnyBehind(awaitedFollowers());
   const auto isWithinHistory = [&] {
