@@ -79,11 +79,12 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
   struct Sizes {
     std::size_t read;         // the size up to which the read buffer grows
     std::uint64_t maxUnsent;  // beyond that, the connection fails
+    std::size_t idleRead;     // that buffer without TLS, after a short message
   };
 
   // `tls` is null for plain TCP. The handlers run as events of the socket's context.
   Connection(Socket socket, asio::ssl::context* tls, Handlers handlers,
-             Sizes sizes = {maxSocketReadBytes, node::maxUnsentBytes})
+             Sizes sizes = {maxSocketReadBytes, node::maxUnsentBytes, socketBufferBytes})
       : socket_(std::move(socket)),
         tlsContext_(tls),
         handlers_(std::move(handlers)),
@@ -249,7 +250,7 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
 
   void begin() {
     isOpen_ = true;
-    buffer_.resize(std::min(sizes_.read, socketBufferBytes));
+    buffer_.resize(std::min(sizes_.read, tls_ ? socketBufferBytes : sizes_.idleRead));
     if (handlers_.opened) handlers_.opened();
     read();
     write();
@@ -262,13 +263,26 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
     auto done = [self = shared_from_this()](std::error_code error, std::size_t size) {
       if (!error || isEnd(error)) self->writtenAtLastRead_ = self->writtenBytes_;
       if (error) return self->stopReading(error);
-      if (!self->isBroken_) self->handlers_.received({self->buffer_.data(), size});
-      if (size == self->buffer_.size()) self->buffer_.resize(std::min(self->sizes_.read, 2 * size));
+      if (!self->isBroken_) self->deliver(size);
       self->isReading_ = false;
       self->read();
     };
     if (tls_) return tls_->async_read_some(asio::buffer(buffer_), std::move(done));
     socket_.async_read_some(asio::buffer(buffer_), std::move(done));
+  }
+
+  // Takes so many bytes from the buffer. An idle one would cut a message in two, so it grows first.
+  void deliver(std::size_t size) {
+    const std::size_t usual = std::min(sizes_.read, socketBufferBytes);
+    if (size == buffer_.size() && size < usual) {
+      buffer_.resize(usual);
+      std::error_code ignored;  // the next read finds it again
+      size += socket_.read_some(asio::buffer(buffer_) + size, ignored);
+    }
+    handlers_.received({buffer_.data(), size});
+    if (size == buffer_.size()) buffer_.resize(std::min(sizes_.read, 2 * size));
+    if (!tls_ && sizes_.idleRead < usual && size < sizes_.idleRead && buffer_.size() == usual)
+      buffer_ = std::vector<char>(sizes_.idleRead);
   }
 
   void stopReading(std::error_code error) {

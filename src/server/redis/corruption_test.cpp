@@ -33,7 +33,7 @@ TEST_F(Corruption, ASaveFindsAFlippedBitInEachPart) {
   const std::string_view script = *server.store.data().scripts.find(sha1Hex("return"));
   for (const std::string_view part : {keys.find("owner")->key(), keys.find("owner")->value(),
                                       keys.find("list")->elements().at(1).value,
-                                      keys.find("hash")->elements().at(0).key, script}) {
+                                      keys.find("hash")->elements().at(0).key.text, script}) {
     for (const bool isFlipped : {true, false}) {
       const_cast<char&>(part.back()) ^= 1;
       EXPECT_EQ(Saved(server.store, 2).isCorrupt, isFlipped) << part;

@@ -116,6 +116,7 @@ constexpr std::uint64_t maxInvalidationBytes = std::uint64_t{256} << 10;  // for
 constexpr std::uint64_t maxInvalidationWork = maxWork / 20;               // for one request
 constexpr std::uint64_t listedKeyOverheadBytes = 64;
 constexpr std::uint64_t trackedKeyOverheadBytes = 160;
+constexpr std::uint64_t bytesPerTrackingClient = 32;               // of each such key
 constexpr std::uint64_t maxPrefixBytes = std::uint64_t{32} << 10;  // of one client
 
 // Eviction takes the best of so many keys, as in Redis by default.
@@ -202,6 +203,8 @@ constexpr std::size_t outputBudgetBytes = std::size_t{128} << 10;
 // milliseconds.
 constexpr std::size_t maxShortReadRequestBytes = 2 * batchBudgetBytes;
 constexpr std::uint64_t maxShortReadVisitedBytes = std::uint64_t{1} << 20;
+// A script that takes more goes through the log, where the members expect a long command.
+constexpr std::uint64_t maxShortReadInstructions = workBudget / workPerInstruction;
 
 // The keys of a pipeline that go down the tree together. So much of each item, and of a request, is
 // brought into the processor's cache beforehand.

@@ -1,4 +1,4 @@
-// Commands that need a log entry only at times: pops, and TTL.
+// Commands that need a log entry only at times: pops, TTL, scripts, and reads of fields.
 #include <gtest/gtest.h>
 
 #include "redis/session_test_support.h"
@@ -33,6 +33,48 @@ TEST_F(WithoutEntry, APopFindsAJobThatItsMemberHadNotApplied) {
   member.service.data = [&] { return &stale; };
   EXPECT_EQ(say("LMPOP 2 a b LEFT\nLLEN b"), "*2\r\n$1\r\nb\r\n*1\r\n$1\r\n2\r\n:0\r\n");
   EXPECT_EQ(member.reads, 1U);
+}
+
+TEST_F(WithoutEntry, AScriptIsAReadUntilItWrites) {
+  const std::string script =
+      "EVAL \"return redis.call('GET', KEYS[1]) or redis.call('INCR', KEYS[1])\" 1 ";
+  say("SET a 7\n" + script + "a");
+  EXPECT_EQ(say(script + "a"), "$1\r\n7\r\n");
+  EXPECT_EQ(member.entries, 1U);
+  EXPECT_EQ(say(script + "b"), ":1\r\n");
+  const std::uint64_t reads = member.reads;
+  EXPECT_EQ(say(script + "c"), ":1\r\n");
+  EXPECT_EQ(member.reads, reads);
+}
+
+TEST_F(WithoutEntry, AScriptCannotHideItsWriteOrItsLength) {
+  for (const std::string deed : {"pcall(redis.pcall, 'SET', 'a', 1)", "for i = 1, 1e6 do end"}) {
+    const std::string script = "EVAL \"if ARGV[1] then " + deed + " end return 5\" 0";
+    say(script);
+    const std::uint64_t entries = member.entries;
+    EXPECT_EQ(say(script), ":5\r\n");
+    EXPECT_EQ(member.entries, entries);
+    EXPECT_EQ(say(script + " now"), ":5\r\n");
+    EXPECT_EQ(member.entries, entries + 1);
+  }
+  EXPECT_EQ(say("GET a"), "$1\r\n1\r\n");
+}
+
+TEST_F(WithoutEntry, AFieldIsReadWhileAnotherExpires) {
+  say("HSET h stays 1 goes 2\nHPEXPIRE h 10 FIELDS 1 goes");
+  member.clock += 11;
+  EXPECT_EQ(say("HGET h stays\nHEXISTS h other\nEXISTS h"), "$1\r\n1\r\n:0\r\n:1\r\n");
+  EXPECT_EQ(member.entries, 1U);
+  EXPECT_EQ(say("HGET h goes"), "$-1\r\n");
+  EXPECT_EQ(member.entries, 2U);
+}
+
+TEST_F(WithoutEntry, AFieldsTtlIsExactWithOneEntryForEachChangeOfItsReply) {
+  say("HSETEX h EX 3 FIELDS 1 f v");
+  for (int left = 3000; left > 0; --left, ++member.clock) {
+    ASSERT_EQ(say("HTTL h FIELDS 1 f"), "*1\r\n:" + std::to_string((left + 999) / 1000) + "\r\n");
+  }
+  EXPECT_EQ(member.entries, 1U + 2);
 }
 
 TEST_F(WithoutEntry, ATtlIsExactWithOneEntryForEachChangeOfItsReply) {

@@ -18,6 +18,7 @@
 //   from format 6 on:
 //     number   the client
 //   then, to the end, commands: the number of words, and each word as bytes
+//   from version 7 on, in any format, 0 for that number and a bool isTransaction begin a part
 #include "redis/request.h"
 
 #include <algorithm>
@@ -66,10 +67,7 @@ std::uint64_t readSize(wire::Reader& reader) {
   return low < 0x80 ? low : (low & 0x7fU) | (std::uint64_t{high} << 7);
 }
 
-// Appends the words of one command.
-void readCommand(wire::Reader& reader, std::vector<std::string_view>& words) {
-  std::uint64_t count = readSize(reader);
-  if (count == 0) reader.refuse("A command has no name.");
+void readWords(wire::Reader& reader, std::uint64_t count, std::vector<std::string_view>& words) {
   for (; count > 0 && reader.problem == nullptr; --count) {
     const std::uint64_t size = readSize(reader);
     if (size > reader.rest.size()) return reader.refuse("The bytes end early.");
@@ -121,6 +119,12 @@ void appendCommand(std::string& request, Args args) {
   for (const std::string_view word : args) writer.put(word);
 }
 
+void beginPart(std::string& request, bool isTransaction) {
+  wire::Writer writer{request, UINT8_MAX};
+  writer.put(std::uint64_t{0});
+  writer.put(isTransaction);
+}
+
 std::optional<std::uint64_t> laterFormatOf(std::string_view request) {
   const std::uint64_t format = wire::Reader{.rest = request}.number();
   return format > latestFormat ? std::optional(format) : std::nullopt;
@@ -166,12 +170,26 @@ std::optional<RequestReader> RequestReader::open(std::string_view request) {
   opened.words_.reserve(3 * maxPrefetchedKeys);
   opened.ends_.reserve(maxPrefetchedKeys);
   while (!reader.rest.empty() && reader.problem == nullptr) {
-    readCommand(reader, opened.words_);
-    opened.ends_.push_back(opened.words_.size());
+    if (const std::uint64_t count = readSize(reader); count != 0) {
+      readWords(reader, count, opened.words_);
+      opened.ends_.push_back(opened.words_.size());
+    } else {
+      reader.take(opened.laterParts_.emplace_back(opened.size()).isTransaction);
+    }
   }
   if (format != header.since().value || protocol < 2 || reader.problem != nullptr)
     return std::nullopt;
   return opened;
+}
+
+MachineVersion RequestReader::since() const {
+  return laterParts_.empty() ? header_.since() : std::max(header_.since(), firstVersionWithParts);
+}
+
+RequestPart RequestReader::part(std::size_t index) const {
+  const std::size_t end = index < laterParts_.size() ? laterParts_[index].command : size();
+  if (index == 0) return {this, 0, end, header_.isTransaction, header_.watches};
+  return {this, laterParts_[index - 1].command, end, laterParts_[index - 1].isTransaction};
 }
 
 }  // namespace raft::redis

@@ -7,6 +7,7 @@ Savepoint::Savepoint(Dataset& data, RequestState& request)
       request_(request),
       undo_(data.beginUndo(undoesByPatches(request.version))),
       random_(request.random),
+      database_(request.database),
       observer_(request.observer),
       user_(request.user),
       auditCount_(request.audit.count) {
@@ -46,6 +47,7 @@ void Savepoint::rollBack() {
   data_.undo(undo_);
   if (holder_.wantsChanges()) holder_.changes->changes.resize(earlierChanges_);
   request_.random = random_;
+  request_.database = database_;
   request_.user = user_;
   request_.audit.undo(auditCount_);
   end();

@@ -32,6 +32,7 @@ class Savepoint {
   RequestState& request_;
   const Dataset::Undo undo_;
   const Random random_;
+  const DatabaseIndex database_;
   const Observer* const observer_;
   const acl::User* user_;
   const std::uint64_t auditCount_;

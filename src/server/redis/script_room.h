@@ -8,7 +8,7 @@
 namespace raft::redis {
 
 // Drops the loaded scripts that have no room. Call it after the commands of a request.
-void fitLoadedScripts(const RequestReader& reader, std::uint64_t requestBytes, Dataset& data,
+void fitLoadedScripts(const RequestPart& part, std::uint64_t requestBytes, Dataset& data,
                       RequestState& request);
 
 }  // namespace raft::redis

@@ -1,23 +1,14 @@
 #include "redis/session.h"
 
-#include <array>
-
 #include "redis/acl/permission.h"
 #include "redis/commands/cluster.h"
 #include "redis/commands/groups.h"
 #include "redis/commands/sentinel.h"
-#include "redis/commands/sort.h"
 #include "redis/pubsub/commands.h"
-#include "redis/waiting/blocking_command.h"
 
 namespace raft::redis {
 
 namespace {
-
-bool needsStore(const CommandSpec& command) {
-  return std::holds_alternative<CommandSpec::ReadHandler>(command.handler) ||
-         std::holds_alternative<CommandSpec::WriteHandler>(command.handler);
-}
 
 // A web page can make a browser send a request to loopback, with commands in its body.
 bool looksLikeHttp(Args args) {
@@ -61,8 +52,7 @@ std::optional<PendingRequest> RespSession::nextRequest(std::string& out) {
   const std::size_t outputEnd = out.size() + outputBudgetBytes;
   while (!isClosed_ && out.size() < outputEnd && request.bytes.size() < batchBudgetBytes) {
     const std::size_t at = isWaiting() ? pending_.back().end : answered_;
-    const Parser::Outcome outcome = parser_.parse(
-        std::string_view(input_).substr(at), server_.limits.requestBytes, client.isAuthenticated);
+    const Parser::Outcome outcome = parseAt(at);
     needsInput_ = outcome == Parser::Outcome::Incomplete;
     if (outcome != Parser::Outcome::Complete || parser_.words().empty()) {
       if (needsInput_ || isWaiting()) break;
@@ -74,10 +64,8 @@ std::optional<PendingRequest> RespSession::nextRequest(std::string& out) {
     }
     const auto command = resolveAt(server_, parser_.words());
     if (!isWaiting()) client.lastCommand = command ? (*command)->name : "NULL";
-    if (command && addToBatch(**command, request)) {
-      client.lastCommand = (*command)->name;
-      pending_.push_back(
-          {*command, at + parser_.length(), pubsub::wordsToKeep(**command, parser_.words())});
+    if (command && addToBatch(**command, at, request)) {
+      client.lastCommand = pending_.back().command->name;
       if (request.mayBlock) break;
     } else if (isWaiting()) {
       break;  // the command is parsed again when the request has completed
@@ -86,6 +74,8 @@ std::optional<PendingRequest> RespSession::nextRequest(std::string& out) {
       if ((*command)->is(CommandKind::KillClients))
         pending_[0].kept = {parser_.words().begin(), parser_.words().end()};
       return single;
+    } else if (command && mayExecute(**command)) {
+      addTransaction(**command, at + parser_.length(), request);
     } else {
       answerLocally(command, out);
       if (!transaction && !client.lastCommand.starts_with("client|"))
@@ -97,51 +87,9 @@ std::optional<PendingRequest> RespSession::nextRequest(std::string& out) {
   return request;
 }
 
-bool RespSession::fitsBatch(const CommandSpec& command) const {
-  if (!isWaiting()) return needsStore(command) || (pubsub::needsReadIndex(command) && !user());
-  const CommandSpec& last = *pending_.back().command;
-  // A subscription changes what later commands do, and a client's own message follows the reply.
-  if (pubsub::subscribes(last)) return pubsub::subscribes(command);
-  if (subscriber.count() != 0 && pubsub::mayPublish(last)) return false;
-  // A stateless command such as PING joins a batch that has begun, so it does not split a pipeline.
-  // SELECT does not, since the session must know its outcome.
-  if (std::holds_alternative<CommandSpec::StatelessHandler>(command.handler)) {
-    return !command.is(CommandKind::Select);
-  }
-  return needsStore(command) && !awaitsScript(command);
-}
-
-// The member's data may be stale, so it only gives a hint. Store::read() has the last word.
-bool RespSession::mayBeRead(const CommandSpec& command) const {
-  if (!std::holds_alternative<CommandSpec::WriteHandler>(command.handler)) return true;
-  if (isSortWithoutStore(command, parser_.words())) return true;
-  const Dataset* data = command.has(CommandSpec::Pop) ? server_.data() : nullptr;
-  return data != nullptr && isEmptyPop(command, parser_.words(), data->database(client.database));
-}
-
-// Adds the command that was just parsed to the batch. Returns false if it cannot be batched.
-bool RespSession::addToBatch(const CommandSpec& command, PendingRequest& request) {
-  if (!fitsBatch(command) || transaction || checkAllowed(command)) return false;
-  if (!server_.whyNoRoom.empty() && !fitsBatchOnFullDisks(command, request)) return false;
-  if (mayBlock(command, parser_.words())) {
-    if (isWaiting()) return false;  // the commands before it get their replies first
-    request.mayBlock = true;
-  }
-  if (!isWaiting()) {
-    request.bytes = encodeHeader(needsAddress(command));
-    request.bytes.reserve(request.bytes.size() + std::min(unansweredBytes(), batchBudgetBytes));
-  } else if (needsAddress(command)) {
-    addAddress(request.bytes);
-  }
-  // A subscription needs only the read index, after which no older message can arrive.
-  constexpr std::array<std::string_view, 1> ping = {"ping"};
-  pubsub::needsReadIndex(command) ? appendCommand(request.bytes, ping)
-                                  : appendParsed(command, request.bytes, prepareScript(command));
-  request.isReadOnly = request.isReadOnly && mayBeRead(command);
-  if (command.visitedBytes != nullptr || request.bytes.size() > maxShortReadRequestBytes) {
-    request.mayBeLongRead = true;
-  }
-  return true;
+Parser::Outcome RespSession::parseAt(std::size_t at) {
+  return parser_.parse(std::string_view(input_).substr(at), server_.limits.requestBytes,
+                       client.isAuthenticated);
 }
 
 // Answers the command that was just parsed, without the store.
@@ -228,7 +176,7 @@ bool RespSession::usesOtherDatabase(const CommandSpec& command) const {
     return parseDatabase(parser_.words()[1], latestVersion).value_or(0) != 0;
   }
   return client.database != 0 &&
-         (needsStore(command) || command.is(CommandKind::Exec) || pubsub::subscribes(command));
+         (command.needsStore() || command.is(CommandKind::Exec) || pubsub::subscribes(command));
 }
 
 void RespSession::queue(const CommandSpec& command, Transaction& multi, Reply& reply) {
@@ -252,6 +200,8 @@ void RespSession::queue(const CommandSpec& command, Transaction& multi, Reply& r
     multi.queued.push_back(pubsub::wordsToKeep(command, args));
     appendParsed(command, multi.commands, script);
     if (std::holds_alternative<CommandSpec::WriteHandler>(command.handler)) multi.writes = true;
+    multi.mayBeRead = multi.mayBeRead && script == nullptr && mayBeRead(command);
+    ++multi.storeReplies;
     if (command.visitedBytes != nullptr) multi.visitsData = true;
     if (needsAddress(command)) multi.sendsAddress = true;
     if (command.is(CommandKind::Select)) {
@@ -262,28 +212,16 @@ void RespSession::queue(const CommandSpec& command, Transaction& multi, Reply& r
   reply.status("QUEUED");
 }
 
-// EXEC and the admin commands each need a request of their own. Returns nothing for the others.
+// Returns nothing unless the command needs a request of its own, or one before it.
 std::optional<PendingRequest> RespSession::makeSingleRequest(const CommandSpec& command) {
   if (const auto rejection = checkAllowed(command)) return makeCatchUpRequest(*rejection);
   if (auto request = makeUsersRequest(command)) return request;
   if (checkUser(command)) return std::nullopt;
   if (auto request = makeLogoutRequest(command)) return request;
-  if (std::holds_alternative<CommandSpec::AdminHandler>(command.handler)) {
-    PendingRequest request = {.adminCommand = {parser_.words().begin(), parser_.words().end()}};
-    request.adminCommand[1] = lowerCase(request.adminCommand[1]);
-    return request;
-  }
-  if (!command.is(CommandKind::Exec) || !transaction || transaction->hasFailed || hasFailedWatch) {
-    return std::nullopt;
-  }
-  auto& multi = *transaction;
-  multi.passedLimit = findSessionLimit(*this, multi);
-  if (multi.passedLimit != PassedLimit::None) return std::nullopt;
-  // In the log, a search would keep all members busy.
-  const bool isSearch = multi.visitsData && !multi.writes && watches.empty();
-  return PendingRequest{.bytes = encodeHeader(multi.sendsAddress) + multi.commands,
-                        .isReadOnly = isSearch,
-                        .mayBeLongRead = isSearch};
+  if (!std::holds_alternative<CommandSpec::AdminHandler>(command.handler)) return std::nullopt;
+  PendingRequest request = {.adminCommand = {parser_.words().begin(), parser_.words().end()}};
+  request.adminCommand[1] = lowerCase(request.adminCommand[1]);
+  return request;
 }
 
 // This member may only lag behind the entry that raised the version, as after a start. So before it

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -128,16 +129,25 @@ struct Transaction {
   // One element for each command: its words if the session runs it, and empty if the store does.
   // But the store also runs those that have pubsub::wordsToKeep().
   std::vector<std::vector<std::string>> queued = {};
-  std::vector<const CommandSpec*> rows = {};  // one for each command of the transaction
-  std::uint64_t bytes = 0;                    // counted against Limits::requestBytes
-  bool hasFailed = false;                     // a command was rejected, so EXEC aborts
-  bool writes = false;
+  std::vector<const CommandSpec*> rows = {};    // one for each command of the transaction
+  std::uint64_t bytes = 0;                      // counted against Limits::requestBytes
+  bool hasFailed = false;                       // a command was rejected, so EXEC aborts
+  bool writes = false;                          // a command has a CommandSpec::WriteHandler
+  bool mayBeRead = true;                        // for all commands, RespSession::mayBeRead()
+  std::uint64_t storeReplies = 0;               // one for each command that the store runs
   bool sendsAddress = false;                    // a command needs the client's address
   bool visitsData = false;                      // a command has CommandSpec::visitedBytes
   std::optional<DatabaseIndex> selects = {};    // the database of its last valid SELECT
   PassedLimit passedLimit = PassedLimit::None;  // EXEC aborts with its error
   bool mayRunAtRedis = false;              // it has failed for a reason that Redis may not have
   std::set<std::string> sentScripts = {};  // SHA-1s, while the session has refused scripts
+  bool isAcknowledged = true;              // MULTI and the commands have had their replies
+};
+
+// A blocking pop that a session tries within its batch.
+struct TriedPop {
+  Receipt receipt = {};
+  bool redelivers = false;  // the setting, at that time
 };
 
 // What a session asks its server to carry out.
@@ -166,8 +176,8 @@ struct ClientInfo {
 };
 
 // A session has at most one request pending, so its commands take effect in order. Pipelined
-// commands are batched into that request. Each function with `out` appends replies to it.
-// A subscriber's bytes leave by `subscriber.outbox.take(out)`, which adds the messages.
+// commands and transactions are batched into that request. Each function with `out` appends
+// replies to it. A subscriber's bytes leave by `subscriber.outbox.take(out)`, with the messages.
 class RespSession {
  public:
   // `server` must outlive the session.
@@ -192,6 +202,10 @@ class RespSession {
   bool isSettingUp() const {
     return isWaiting() && !transaction && pending_[0].command->hasTrait(trait::setsUp);
   }
+  // The transaction with which the pending request begins, or null.
+  const Transaction* pendingTransaction() const {
+    return isWaiting() ? pending_[0].multi.get() : nullptr;
+  }
   // The lowest among the commands of the pending request.
   WritePriority priority() const;
   // The size of the received commands that have no reply yet.
@@ -199,7 +213,8 @@ class RespSession {
   // The memory for its input, its refused scripts, and the commands of its transaction.
   std::uint64_t inputBytes() const {
     return input_.size() + parser_.bufferBytes() + refusedScripts_.bytes() +
-           (transaction ? transaction->bytes : 0);
+           (transaction ? transaction->bytes : 0) +
+           (pendingTransaction() != nullptr ? pendingTransaction()->bytes : 0);
   }
   // A closed session takes no more commands. Its connection ends when no request is pending.
   bool isClosed() const { return isClosed_; }
@@ -235,11 +250,24 @@ class RespSession {
   std::map<std::string, std::int64_t> killedClients = {};
 
  private:
-  // A command of the pending request.
+  // How a blocking command takes part in a batch.
+  enum class Try : std::uint8_t { None, Plain, Parked };
+  // A command of the pending request. An EXEC stands for its whole transaction.
   struct PendingCommand {
     const CommandSpec* command;
     std::uint64_t end;                   // the offset in `input_` after the command
     std::vector<std::string> kept = {};  // pubsub::wordsToKeep()
+    std::unique_ptr<Transaction> multi = {};
+    std::optional<DatabaseIndex> selects = {};  // for a SELECT
+    Try tried = Try::None;
+  };
+  // What the commands of the pending request mean for the next one that would join it.
+  struct Batch {
+    std::optional<DatabaseIndex> selects = {};  // unless the store refuses that
+    bool hasWatch = false;                      // a WATCH, whose reply a transaction needs
+    bool hasScriptText = false;
+    bool hasTry = false;
+    std::vector<TriedPop> pops = {};
   };
 
   // The state of makeCatchUpRequest() and makeUsersRequest().
@@ -248,17 +276,37 @@ class RespSession {
   enum class Address : std::uint8_t { NotNeeded, Sent, Missing };
 
   std::optional<PendingRequest> nextRequest(std::string& out);
-  bool fitsBatch(const CommandSpec& command) const;
-  bool mayBeRead(const CommandSpec& command) const;
-  bool addToBatch(const CommandSpec& command, PendingRequest& request);
+  Parser::Outcome parseAt(std::size_t at);
   void answerLocally(const ResolvedCommand& command, std::string& out);
   std::optional<Rejection> checkAllowed(const CommandSpec& command) const;
   bool usesOtherDatabase(const CommandSpec& command) const;
   void queue(const CommandSpec& command, Transaction& multi, Reply& reply);
   std::optional<PendingRequest> makeSingleRequest(const CommandSpec& command);
   std::optional<PendingRequest> makeCatchUpRequest(const Rejection& rejection);
-  void completeExec(std::string_view answer, std::string& out);
-  void endRequest(std::size_t end);
+
+  // session_batches.cpp. `at` is the offset of the command that was just parsed.
+  DatabaseIndex nextDatabase() const;
+  bool takesParts() const;
+  bool takesMore() const;
+  bool fitsBatch(const CommandSpec& command) const;
+  bool mayBeRead(const CommandSpec& command) const;
+  Try tryOf(const CommandSpec& command, const PendingRequest& request) const;
+  bool addToBatch(const CommandSpec& command, std::size_t at, PendingRequest& request);
+  void beginCommands(bool sendsAddress, PendingRequest& request);
+  bool addWholeTransaction(const CommandSpec& multi, std::size_t at, PendingRequest& request);
+  const CommandSpec* queueAhead(std::size_t& at);
+  bool mayExecute(const CommandSpec& command);
+  void addTransaction(const CommandSpec& exec, std::size_t end, PendingRequest& request);
+
+  // session_answers.cpp
+  static std::string_view takeAnswerTo(const PendingCommand& pending, std::string_view& answer);
+  std::size_t countAnswered(std::string_view answer) const;
+  void completeCommand(const PendingCommand& pending, std::string_view answer, std::string& out);
+  void completeExec(const Transaction& multi, std::string_view answer, std::string& out);
+  void acknowledge(const Transaction& multi, std::string& out);
+  void failCommand(const PendingCommand& pending, bool mayHappen, std::string_view reason,
+                   std::string& out);
+  void endRequest(std::size_t done);
   void markAnswered(std::size_t end);
 
   // session_full_disks.cpp
@@ -292,24 +340,26 @@ class RespSession {
   void addAddress(std::string& request);
 
   // session_statistics.cpp. All but countLocally() concern the pending request.
-  void countAnswer(std::string_view answer, Duration time);
+  void noteAnswer(std::string_view answer, std::size_t done, Duration time);
+  void countAnswer(std::size_t index, std::string_view answer, std::chrono::nanoseconds time);
   void countFailure(Duration time);
   void countLocally(const ResolvedCommand& command, bool isRejected, std::string_view reply);
-  void logDenials(std::string_view answer);
+  void logDenied(std::size_t index);
   void logSenders(std::string_view answer);
-  void logIfSlow(std::uint64_t commands, Duration time);
+  void logIfSlow(std::size_t done, Duration time);
 
   ServerContext& server_;
   Parser parser_ = {};
   std::string input_ = {};
   std::uint64_t answered_ = 0;  // the offset in `input_` of the first unanswered command
   std::vector<PendingCommand> pending_ = {};
+  Batch batch_ = {};
   CatchUp catchUp_ = CatchUp::NotTried;  // for the first unanswered command
   RefusedScripts refusedScripts_ = {};
   std::uint64_t unconfirmedBytes_ = 0;  // received since makeUsersRequest() last made one
   std::uint64_t logoutsAtLogin_ = 0;    // of `default`
   Address address_ = Address::NotNeeded;
-  bool batchHasScriptText_ = false;
+  bool mustWait_ = false;  // the first unanswered command was tried, and has found nothing
   bool needsInput_ = true;
   bool isClosed_ = false;
 };

@@ -34,14 +34,15 @@ bool RespSession::fitsBatchOnFullDisks(const CommandSpec& command,
 // A read goes through the log to expire its keys, which is a deletion.
 WritePriority RespSession::priority() const {
   using enum WritePriority;
-  if (server_.whyNoRoom.empty() || (transaction && transaction->rows.empty())) return Other;
+  const Transaction* multi = pendingTransaction();
+  if (server_.whyNoRoom.empty() || (multi != nullptr && multi->rows.empty())) return Other;
   const auto of = [](const CommandSpec* command) {
     if (command->is(CommandKind::Flush)) return Flush;
     const bool writes = std::holds_alternative<CommandSpec::WriteHandler>(command->handler);
     return !writes || command->is(CommandKind::Delete) ? Deletion : Other;
   };
   // The commands of a batch are alike then.
-  return of(transaction ? std::ranges::min(transaction->rows, {}, of) : pending_.front().command);
+  return of(multi != nullptr ? std::ranges::min(multi->rows, {}, of) : pending_.front().command);
 }
 
 }  // namespace raft::redis

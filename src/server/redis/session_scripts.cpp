@@ -24,12 +24,12 @@ bool isOwnRefusal(std::string_view reply) {
   return isErrorReply(reply) && (reply.contains(nothingHasChanged) || reply.contains(disksAreFull));
 }
 
-// Takes the reply to one command, or all replies to a transaction.
-bool takeOwnRefusal(std::string_view& answer, bool isTransaction) {
-  bool isRefused = isOwnRefusal(takeReply(answer));
-  while (isTransaction && !isRefused && !answer.empty())
-    isRefused = isOwnRefusal(takeReply(answer));
-  return isRefused;
+// `answer` has the reply to one command, or all replies to a transaction.
+bool hasOwnRefusal(std::string_view answer) {
+  while (!answer.empty()) {
+    if (isOwnRefusal(takeReply(answer))) return true;
+  }
+  return false;
 }
 
 bool mayRunAtRedis(RejectionCode code, Args args) {
@@ -76,19 +76,23 @@ void RespSession::keepRejectedScripts(const std::optional<Rejection>& rejection)
 
 // Call it with the answer to the pending request, or with nothing if that has failed.
 void RespSession::keepPendingScripts(std::optional<std::string_view> answer) {
-  const bool hasScripts = std::exchange(batchHasScriptText_, false) || !refusedScripts_.isUnused();
-  if (!hasScripts && answer && !transaction) return;
+  if (!batch_.hasScriptText && refusedScripts_.isUnused() && answer && !transaction) return;
   std::uint64_t next = answered_;
   for (const PendingCommand& pending : pending_) {
     const std::string_view input =
         std::string_view(input_).substr(std::exchange(next, pending.end));
+    std::string_view own = answer ? takeAnswerTo(pending, *answer) : "";
     if (answer && pending.command->is(CommandKind::ScriptFlush)) {
-      if (isStatusReply(takeReply(*answer))) refusedScripts_ = {};
+      if (isStatusReply(takeReply(own))) refusedScripts_ = {};
       continue;
     }
-    if (answer && !takeOwnRefusal(*answer, transaction.has_value())) continue;
+    if (answer && !hasOwnRefusal(own)) continue;
     if (transaction) transaction->mayRunAtRedis = true;
     if (transaction && pending.command->is(CommandKind::Exec)) return keepScriptsOf(*transaction);
+    if (pending.multi) {
+      keepScriptsOf(*pending.multi);
+      continue;
+    }
     Parser parser;
     if (parser.parse(input, maxItemBytes, true) == Parser::Outcome::Complete) {
       keepScriptOf(parser.words());
@@ -105,7 +109,7 @@ bool RespSession::mayResendScript(const CommandSpec& command) const {
 bool RespSession::awaitsScript(const CommandSpec& command) const {
   if (pending_.back().command->is(CommandKind::ScriptFlush))
     return true;  // it outdates hasScript()
-  return batchHasScriptText_ && command.is(CommandKind::ScriptBySha) &&
+  return batch_.hasScriptText && command.is(CommandKind::ScriptBySha) &&
          !hasScript(server_, lowerCase(parser_.words()[1]));
 }
 
@@ -142,7 +146,7 @@ void RespSession::appendParsed(const CommandSpec& command, std::string& request,
   const Args args = parser_.words();
   if (command.is(CommandKind::SetUser)) return appendSetUser(request, args);
   if (!transaction && (script != nullptr || scriptTextOf(command.kind, args)))
-    batchHasScriptText_ = true;
+    batch_.hasScriptText = true;
   if (script == nullptr) return appendCommand(request, args);
   std::vector<std::string_view> words(args.begin(), args.end());
   words[0] = byText(command).name;

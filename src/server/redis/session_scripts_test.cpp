@@ -72,7 +72,7 @@ TEST_F(ARefusedScript, RunsByItsShaAfterFullDisksHaveRefusedOnlyIt) {
 
 TEST_F(ARefusedScript, RunsByItsShaAfterADeniedSettingAndADeniedFlush) {
   talk("ACL SETUSER ann on nopass ~* +@all -script|flush\nAUTH ann any\n");
-  EXPECT_THAT(talk(multi(quick + "CONFIG SET notify-keyspace-events Ex\n")), HasSubstr("NOPERM"));
+  EXPECT_THAT(talk(multi(quick + "CONFIG SET redelivery no\n")), HasSubstr("NOPERM"));
   EXPECT_THAT(talk("SCRIPT FLUSH\n"), HasSubstr("NOPERM"));
   EXPECT_THAT(talk(multi(call)), EndsWith(":1\r\n"));
 }

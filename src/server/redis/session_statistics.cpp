@@ -8,12 +8,6 @@ namespace raft::redis {
 
 namespace {
 
-std::int64_t countReplies(std::string_view answer) {
-  std::int64_t count = 0;
-  while (!takeReply(answer).empty()) ++count;
-  return count;
-}
-
 // Only the client's own member counts, and it has nothing but the reply.
 void countIfDenied(Statistics& statistics, std::string_view error) {
   if (!error.starts_with("NOPERM ") && !error.starts_with(acl::deniedInScript) &&
@@ -44,7 +38,7 @@ void countTransaction(Statistics& statistics, const CommandSpec& exec, const Tra
   const std::string_view outcome = takeReply(answer);
   countReply(statistics, exec, outcome, time);
   if (!isStatusReply(outcome)) return;
-  const auto share = time / std::max<std::int64_t>(countReplies(answer), 1);
+  const auto share = time / std::max<std::int64_t>(multi.storeReplies, 1);
   for (const CommandSpec* row : multi.rows) {
     std::holds_alternative<CommandSpec::SessionHandler>(row->handler)
         ? statistics.commands.addCall(*row, false, {})
@@ -80,46 +74,47 @@ std::vector<std::string> slowWordsOf(std::string_view input, std::uint64_t comma
 
 }  // namespace
 
-void RespSession::countAnswer(std::string_view answer, Duration time) {
-  if (answer.empty() || pending_.empty()) return;
-  Statistics& statistics = server_.statistics;
+// `done` is countAnswered().
+void RespSession::noteAnswer(std::string_view answer, std::size_t done, Duration time) {
+  if (done == 0) return;
   if (std::exchange(address_, Address::NotNeeded) == Address::Missing) logSenders(answer);
-  if (user()) logDenials(answer);
-  if (transaction) {
-    countTransaction(statistics, *pending_[0].command, *transaction, answer, time);
-    return logIfSlow(1, time);
-  }
-  const std::int64_t done = std::clamp<std::int64_t>(countReplies(answer), 1, std::ssize(pending_));
-  const auto share = std::chrono::nanoseconds(time) / done;
-  for (const PendingCommand& pending : std::span(pending_).first(done)) {
-    countReply(statistics, *pending.command, takeReply(answer), share);
-  }
   logIfSlow(done, time);
 }
 
+// Call it for each pending command, before the session acts on its replies.
+void RespSession::countAnswer(std::size_t index, std::string_view answer,
+                              std::chrono::nanoseconds time) {
+  const PendingCommand& pending = pending_[index];
+  std::string_view rest = answer;
+  const std::string_view reply = takeReply(rest);
+  if (user() && (pending.multi ? isErrorReply(reply) : reply.starts_with("-NOPERM ")))
+    logDenied(index);
+  pending.multi
+      ? countTransaction(server_.statistics, *pending.command, *pending.multi, answer, time)
+      : countReply(server_.statistics, *pending.command, reply, time);
+}
+
 // The store's error does not name the key, so the session judges the command once more.
-void RespSession::logDenials(std::string_view answer) {
-  if (transaction) {
-    if (!isErrorReply(takeReply(answer))) return;
-    const std::string request = beginRequest({}) + transaction->commands;
+void RespSession::logDenied(std::size_t index) {
+  const PendingCommand& pending = pending_[index];
+  RequestState state = {
+      .version = server_.version(), .database = client.database, .user = user().get()};
+  std::optional<Rejection> rejection;
+  const auto log = [&](const char* context) {
+    if (rejection) logDenial(acl::attemptOf(rejection->denial, context), userName());
+  };
+  if (pending.multi) {
+    const std::string request = beginRequest({}) + pending.multi->commands;
     const std::optional<RequestReader> reader = RequestReader::open(request);
-    RequestState state = {
-        .version = server_.version(), .database = client.database, .user = user().get()};
-    if (const auto rejection = reader ? acl::checkTransaction(*reader, state) : std::nullopt)
-      logDenial(acl::attemptOf(rejection->denial, "multi"), userName());
-    return;
+    if (reader) rejection = acl::checkTransaction(reader->part(0), state);
+    return log("multi");
   }
-  const acl::Caller caller = {user().get(), client.database, server_.version()};
-  std::uint64_t work = 0;
-  std::uint64_t next = answered_;
-  for (const PendingCommand& pending : pending_) {
-    const auto input = std::string_view(input_).substr(std::exchange(next, pending.end));
-    if (!takeReply(answer).starts_with("-NOPERM ")) continue;
-    Parser parser;
-    if (parser.parse(input, maxItemBytes, true) != Parser::Outcome::Complete) continue;
-    if (const auto rejection = acl::checkCommand(caller, *pending.command, parser.words(), work))
-      logDenial(acl::attemptOf(rejection->denial, "toplevel"), userName());
-  }
+  const auto input =
+      std::string_view(input_).substr(index == 0 ? answered_ : pending_[index - 1].end);
+  Parser parser;
+  if (parser.parse(input, maxItemBytes, true) != Parser::Outcome::Complete) return;
+  rejection = acl::checkCommand(acl::callerOf(state), *pending.command, parser.words(), state.work);
+  log("toplevel");
 }
 
 void RespSession::logDenial(const acl::DeniedAttempt& attempt, std::string_view user) {
@@ -139,8 +134,8 @@ void RespSession::logSenders(std::string_view answer) {
     }
   };
   for (const PendingCommand& pending : pending_) note(*pending.command);
-  if (transaction) {
-    for (const CommandSpec* row : transaction->rows) {
+  if (const Transaction* multi = pendingTransaction()) {
+    for (const CommandSpec* row : multi->rows) {
       if (!std::holds_alternative<CommandSpec::SessionHandler>(row->handler)) note(*row);
     }
   }
@@ -150,7 +145,7 @@ void RespSession::logSenders(std::string_view answer) {
 void RespSession::countFailure(Duration time) {
   const auto share = std::chrono::nanoseconds(time) / std::ssize(pending_);
   for (const PendingCommand& pending : pending_) {
-    server_.statistics.commands.addCall(*pending.command, true, share);
+    server_.statistics.commands.addCall(*pending.command, !pending.selects, share);
   }
   // That request did not have the command, which may even be one to queue.
   if (catchUp_ != CatchUp::Pending) logIfSlow(pending_.size(), time);
@@ -165,12 +160,18 @@ void RespSession::countLocally(const ResolvedCommand& command, bool isRejected,
   if (row != nullptr) stats.addRejection(*row);
 }
 
-void RespSession::logIfSlow(std::uint64_t commands, Duration time) {
+void RespSession::logIfSlow(std::size_t done, Duration time) {
   SlowLog& log = server_.statistics.slowLog;
   if (!log.isSlow(time) || time == Duration()) return;  // the latter was not measured
   const std::string_view input = std::string_view(input_).substr(answered_);
+  std::uint64_t commands = done;
+  for (const PendingCommand& pending : std::span(pending_).first(done))
+    commands += pending.multi ? 1 + pending.multi->rows.size() : 0;
+  // The input no longer has the commands of a transaction that was acknowledged.
+  const Transaction* first = pendingTransaction();
+  const bool isGone = first != nullptr && (first->isAcknowledged || done == 1);
   log.add({.time = time,
-           .words = transaction ? slowWordsOf(*transaction) : slowWordsOf(input, commands),
+           .words = isGone ? slowWordsOf(*first) : slowWordsOf(input, commands),
            .address = client.address,
            .clientName = client.name,
            .user = userId()});

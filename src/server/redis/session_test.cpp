@@ -132,7 +132,7 @@ TEST_F(Sessions, SendARequestAgainThatAnotherHasCrowdedOutOfItsEntry) {
   other.receive("eval 'while true do end' 0\r\n");
   session.receive("exec\r\n");
   std::string out;
-  const Context entry = {.index = ++member.entries};
+  const Context entry = {.index = ++member.entries, .version = member.version};
   EXPECT_THAT(member.store.apply(entry, other.processInput(out).value_or(PendingRequest()).bytes),
               HasSubstr("instructions"));
   session.complete(

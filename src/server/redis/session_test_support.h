@@ -26,7 +26,8 @@ struct InProcessServer {
       .closed = [](std::uint64_t) {},
       .whyNotInForce =
           [this](MachineVersion wanted) { return wanted <= version ? "" : "Member 3 is behind."; },
-      .data = [this] { return &store.data(); }};
+      .data = [this] { return &store.data(); },
+      .version = [this] { return version; }};
   MachineVersion version = latestVersion;  // in force
   Store store = {};
   Millis clock = 1'000'000;

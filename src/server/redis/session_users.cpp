@@ -187,9 +187,8 @@ std::optional<Rejection> RespSession::checkUser(const CommandSpec& command) cons
   const Dataset* data = user() ? server_.data() : nullptr;
   if (data == nullptr || command.has(CommandSpec::NoAuth)) return std::nullopt;
   if (hasRightsOfGuest(*this) && isOpenToGuests(command, parser_.words())) return std::nullopt;
-  const DatabaseIndex database =
-      transaction ? transaction->selects.value_or(client.database) : client.database;
-  const acl::Caller caller = {data->users.findEnabled(userId()).get(), database, server_.version()};
+  const acl::Caller caller = {data->users.findEnabled(userId()).get(), nextDatabase(),
+                              server_.version()};
   std::uint64_t work = 0;
   Args words = parser_.words();
   if (subscribesOnlyToEvents(*this, command, words)) words = words.first(1);
@@ -221,6 +220,7 @@ void RespSession::queueLogout(Transaction& multi) {
   if (const std::optional<std::string_view> name = beginLogout(*this, parser_.words())) {
     acl::appendLogout(multi.commands, *name, client.id);
     multi.writes = multi.sendsAddress = true;
+    multi.mayBeRead = false;
   }
 }
 
@@ -238,8 +238,8 @@ std::string RespSession::encodeHeader(bool sendsAddress) {
       server_.isTimeAhead() && server_.version() >= firstVersionThatFollowsClocks;
   return beginRequest({.protocol = client.protocol,
                        .limits = server_.limits,
-                       .isTransaction = transaction.has_value(),
-                       .watches = transaction ? watches : std::vector<Watch>(),
+                       .isTransaction = pendingTransaction() != nullptr,
+                       .watches = pendingTransaction() != nullptr ? watches : std::vector<Watch>(),
                        .database = client.database,
                        .isDiskFull = setsDiskFullFlag(),
                        .isTimeAhead = isTimeAhead,

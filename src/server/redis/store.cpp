@@ -7,12 +7,14 @@
 
 #include "redis/acl/logout.h"
 #include "redis/acl/permission.h"
+#include "redis/answer_builder.h"
 #include "redis/eviction.h"
 #include "redis/keyspace/snapshot.h"
 #include "redis/pubsub/census.h"
 #include "redis/request.h"
 #include "redis/savepoint.h"
 #include "redis/script_room.h"
+#include "redis/waiting/blocking_command.h"
 #include "redis/waiting/parking.h"
 
 namespace raft::redis {
@@ -23,95 +25,12 @@ Millis millisOf(Duration time) {
   return std::chrono::floor<std::chrono::milliseconds>(time).count();
 }
 
-// Builds the answer to one request.
-class AnswerBuilder {
- public:
-  AnswerBuilder(const RequestHeader& header, MachineVersion version)
-      : protocol_(header.protocol),
-        limit_(header.limits.replyBytes),
-        version_(version),
-        sharesLimit_(header.isTransaction || !limitsRepliesSingly(version)) {
-    if (fitsLargestValue(version)) largest_ = {limit_ / 2, 2 * header.limits.requestBytes};
-  }
-
-  // Adds the reply that `write(Reply&)` writes, or an error if that exceeds the limit.
-  void add(const auto& write) {
-    lastBegin_ = bytes_.size();
-    const std::size_t offset = beginReply(bytes_);
-    written_ += offset - lastBegin_;
-    Reply reply(bytes_, protocol_, room(), errorSizeIn(version_), largest_);
-    write(reply);
-    if (sharesLimit_) largest_ = reply.largest();
-    written_ += reply.countedBytes();
-    if (reply.isTruncated()) {
-      bytes_.resize(offset);
-      Reply instead(bytes_, protocol_, INT64_MAX, errorSizeIn(version_));
-      const char* outcome = wasUnchanged_ ? "has taken nothing, since" : "has run, but";
-      instead.error("ERR the command " + std::string(outcome) + " its reply passes the limit of " +
-                    std::to_string(limit_) + " bytes (--max-reply)");
-      written_ += instead.countedBytes();
-    }
-    endReply(bytes_, offset);
-  }
-
-  // Adds the reply that a command of this request writes.
-  void add(RequestState& request, const auto& write) {
-    add([&](Reply& reply) {
-      write(reply);
-      if (reply.isTruncated()) request.notePassed(PassedLimit::Reply);
-      wasUnchanged_ = std::exchange(request.wasUnchanged, false);
-    });
-  }
-
-  // Resolves the command, and adds the reply that `handle(spec, Reply&)` writes.
-  void add(Args args, RequestState& request, const auto& handle) {
-    const auto command = resolve(args, version_);
-    add(request, [&](Reply& reply) {
-      command ? handle(**command, reply) : reply.error(errorText(command.error(), args));
-    });
-  }
-
-  // Puts the error for the limit in the place of the last reply, or of all of a transaction.
-  void failAtLimit(const RequestState& request, bool isTransaction) {
-    bytes_.resize(isTransaction ? 0 : lastBegin_);
-    const std::size_t offset = beginReply(bytes_);
-    Reply(bytes_, protocol_)
-        .error(limitErrorText(request.passedLimit, request.limits, isTransaction, version_,
-                              request.unsupported));
-    endReply(bytes_, offset);
-  }
-
-  // Makes room for so many replies like those that it has, up to the budget of an answer.
-  void reserveTimes(std::size_t count) {
-    bytes_.reserve(std::min(count * bytes_.size(), answerBudgetBytes));
-  }
-
-  std::uint64_t written() const { return written_; }
-  std::uint64_t room() const {
-    const std::uint64_t limit = limit_ + largest_.extraRoom();
-    return sharesLimit_ ? limit - std::min(limit, written_) : limit;
-  }
-  bool isOverBudget() const {
-    return written() >= std::min(answerBudgetBytes, limit_ / answerBudgetDivisor);
-  }
-  std::string take() { return std::move(bytes_); }
-
- private:
-  Protocol protocol_;
-  std::uint64_t limit_;
-  MachineVersion version_;
-  bool sharesLimit_;  // among all replies
-  LargestValue largest_ = {};
-  std::string bytes_ = {};
-  std::uint64_t lastBegin_ = 0;  // where the last reply begins in `bytes_`
-  std::uint64_t written_ = 0;    // counted bytes, with those of truncated replies: they were work
-  bool wasUnchanged_ = false;    // the last command changed nothing
-};
-
 std::string answerToInvalidRequest(MachineVersion version) {
-  AnswerBuilder answer(RequestHeader{}, version);
-  answer.add([](Reply& reply) { reply.error("ERR this member cannot read the request"); });
-  return answer.take();
+  std::string answer;
+  AnswerBuilder(answer, {}, false, version).add([](Reply& reply) {
+    reply.error("ERR this member cannot read the request");
+  });
+  return answer;
 }
 
 void throwIfLaterFormat(std::string_view request) {
@@ -135,45 +54,66 @@ void prefetchKeys(const RequestReader& reader, std::size_t first, const Keyspace
   keyspace.prefetch(std::span(keys).first(count));
 }
 
-bool mayNeedMemory(const RequestReader& reader, MachineVersion version) {
-  for (std::size_t i = 0; i < reader.size(); ++i) {
-    const auto command = resolve(reader.command(i), version);
+bool mayNeedMemory(const RequestPart& part, MachineVersion version) {
+  for (std::size_t i = 0; i < part.size(); ++i) {
+    const auto command = resolve(part.command(i), version);
     if (command && (*command)->has(CommandSpec::DenyOom)) return true;
   }
   return false;
 }
 
-// Gives the request its user. Returns false for a transaction that this user may not run as a
-// whole, which has its answer then. An outdated login of `default` gets an empty answer: its
-// session has closed, or sends the request again with what it knows by then.
-bool admitUser(const RequestReader& reader, const Dataset& data, RequestState& request,
-               AnswerBuilder& answer) {
-  const acl::UserId user = reader.header().user;
+// Gives the request its user. An outdated login of `default` runs nothing: its session has closed,
+// or sends the request again with what it knows by then.
+bool admitUser(const RequestPart& part, const Dataset& data, RequestState& request) {
+  const acl::UserId user = part.header().user;
   if (request.version >= firstVersionWithLogouts && acl::isOfDefault(user))
-    return data.users.ofDefault.admits(user) || acl::needsNoLogin(reader);
-  if (user == acl::defaultUserId) return true;
-  request.hasNamedUser = true;
-  request.user = data.users.findEnabled(user).get();
-  if (!reader.header().isTransaction) return true;
-  const std::optional<Rejection> rejection = acl::checkTransaction(reader, request);
-  if (!rejection) return true;
-  answer.add([text = execAbortText(*rejection)](Reply& reply) { reply.error(text); });
-  return false;
+    return data.users.ofDefault.admits(user) || acl::needsNoLogin(part);
+  request.hasNamedUser = user != acl::defaultUserId;
+  if (request.hasNamedUser) request.user = data.users.findEnabled(user).get();
+  return true;
+}
+
+// Returns false for a transaction that the user may not run as a whole, which has its answer then.
+bool permitsTransaction(const RequestPart& part, RequestState& request, AnswerBuilder& answer) {
+  const auto rejection = request.hasNamedUser ? acl::checkTransaction(part, request) : std::nullopt;
+  if (rejection)
+    answer.add([text = execAbortText(*rejection)](Reply& reply) { reply.error(text); });
+  return !rejection;
+}
+
+bool hasWatchedChange(const RequestPart& part, const Dataset& data) {
+  return std::ranges::any_of(part.watches, [&](const Watch& watch) {
+    return data.database(watch.database).hasChanged(watch.key, watch.revision, watch.existed);
+  });
 }
 
 // Adds the first reply of a transaction, and returns whether its commands run.
-bool beginTransaction(const RequestReader& reader, const Dataset& data, const RequestState& request,
+bool beginTransaction(const RequestPart& part, const Dataset& data, RequestState& request,
                       AnswerBuilder& answer) {
+  if (!permitsTransaction(part, request, answer)) return false;
   const bool isOutOfMemory =
-      isOverMemoryLimit(data, request) && mayNeedMemory(reader, request.version);
-  const bool hasChanged = std::ranges::any_of(reader.header().watches, [&](const Watch& watch) {
-    return data.database(watch.database).hasChanged(watch.key, watch.revision, watch.existed);
-  });
+      isOverMemoryLimit(data, request) && mayNeedMemory(part, request.version);
+  const bool hasChanged = hasWatchedChange(part, data);
   answer.add([&](Reply& reply) {
     if (!isOutOfMemory) return hasChanged ? reply.nullArray() : reply.ok();
     reply.error(execAbortText({RejectionCode::OutOfMemory}));
   });
   return !isOutOfMemory && !hasChanged;
+}
+
+// Whether the command that has just run alone makes its client wait, and the later ones with it.
+bool mustWait(Args args, const CommandSpec* command, const AnswerBuilder& answer,
+              MachineVersion version) {
+  const bool isParked = command == nullptr && parking::isOwnCommand(args, version);
+  if (!isParked && (command == nullptr || !command->has(CommandSpec::Blocking))) return false;
+  return version >= firstVersionWithParts && isNullReply(answer.lastReply()) &&
+         (isParked || mayBlock(*command, args));
+}
+
+// Call it after each command that runs alone.
+bool isOverBudget(RequestState& request, const AnswerBuilder& answer) {
+  request.work += workPerInstruction * std::exchange(request.scriptInstructions, 0);
+  return answer.isOverBudget() || request.work >= workBudget;
 }
 
 // Whether a command outside a transaction may change something, and then pass a limit. Pops and
@@ -212,7 +152,8 @@ bool applyMembersCommand(Args args, Dataset& data, RequestState& request, Answer
     return true;
   }
   if (acl::isLogout(args, request.version)) {
-    AnswerBuilder unused({}, request.version);
+    std::string dropped;
+    AnswerBuilder unused(dropped, {}, false, request.version);
     (request.isTransaction ? unused : answer).add([&](Reply& reply) {
       acl::logOut({args, reply, data, request});
     });
@@ -230,18 +171,19 @@ void freeExpiredIfFull(Dataset& data, const RequestState& request) {
   for (Keyspace& keys : data.databasesInUse()) keys.advance(keys.now(), keys.salt());
 }
 
-// Runs the commands of a request, as far as its budgets allow.
-void applyCommands(const RequestReader& reader, std::uint64_t requestBytes, Dataset& data,
+// Runs the commands of a part, as far as its budgets allow. Returns whether a further part may run.
+bool applyCommands(const RequestPart& part, std::uint64_t requestBytes, Dataset& data,
                    RequestState& request, Evictor& evictor, AnswerBuilder& answer) {
-  const bool isTransaction = reader.header().isTransaction;
+  const bool isTransaction = part.isTransaction;
   std::optional<Savepoint> savepoint;
   if (isTransaction && undoesAtLimits(request.version)) {
     savepoint.emplace(data, request);
     request.mayOverdraw = !request.isDiskFull && !isOverMemoryLimit(data, request);
   }
-  for (std::size_t i = 0; i < reader.size(); ++i) {
-    prefetchKeys(reader, i, std::as_const(data).database(request.database));
-    const Args args = reader.command(i);
+  for (std::size_t i = 0; i < part.size(); ++i) {
+    prefetchKeys(*part.reader, part.begin + i, std::as_const(data).database(request.database));
+    const Args args = part.command(i);
+    const CommandSpec* ran = nullptr;
     const bool isOfClient = !applyMembersCommand(args, data, request, answer);
     if (isOfClient) {
       answer.add(args, request, [&](const CommandSpec& command, Reply& reply) {
@@ -250,25 +192,63 @@ void applyCommands(const RequestReader& reader, std::uint64_t requestBytes, Data
             needsSavepoint(command, args, requestBytes, answer.room())) {
           savepoint.emplace(data, request);
         }
-        execute(command, WriteCall{args, reply, data, request}, isTransaction);
+        execute(*(ran = &command), WriteCall{args, reply, data, request}, isTransaction);
       });
     }
     const bool isUndone = settleLimit(request, savepoint, isTransaction, answer);
-    if (isUndone && isTransaction) return;
-    if (i == 0) answer.reserveTimes(reader.size());
+    if (isUndone && isTransaction) return true;
+    if (i == 0) answer.reserveTimes(part.reader->size());
     if (isTransaction) continue;
     if (savepoint) savepoint->keep();
     savepoint.reset();
-    if (i + 1 < reader.size()) freeExpiredIfFull(data, request);
+    if (i + 1 < part.size()) freeExpiredIfFull(data, request);
     // A member's own requests do not carry its memory limit.
     if (isOfClient && !isUndone) evictor.evict(maxExtraEvictionsPerCommand);
     evictor.admit();
-    request.work += workPerInstruction * std::exchange(request.scriptInstructions, 0);
-    if (answer.isOverBudget() || request.work >= workBudget) return;
+    if (isOverBudget(request, answer) || mustWait(args, ran, answer, request.version)) return false;
   }
-  if (!savepoint) return;
+  if (!savepoint) return true;
   savepoint->keep();
   evictor.evict(maxExtraEvictionsPerCommand);
+  return true;
+}
+
+// As applyCommands(), for a read. It stops as soon as the replies may be stale at this clock.
+bool readCommands(const RequestPart& part, const Dataset& data, Millis clock, RequestState& request,
+                  AnswerBuilder& answer) {
+  const DatabaseIndex database = request.database;
+  std::optional<Savepoint> noSavepoint;
+  for (std::size_t i = 0; i < part.size() && clock < request.validUntil; ++i) {
+    prefetchKeys(*part.reader, part.begin + i, data.database(request.database));
+    const Args args = part.command(i);
+    const CommandSpec* ran = nullptr;
+    answer.add(args, request, [&](const CommandSpec& command, Reply& reply) {
+      if (!part.isTransaction && !acl::permits(request, command, args, reply)) return;
+      execute(*(ran = &command), ReadCall{args, reply, data, request});
+    });
+    if (settleLimit(request, noSavepoint, part.isTransaction, answer) && part.isTransaction) {
+      request.database = database;
+      break;
+    }
+    if (i == 0) answer.reserveTimes(part.reader->size());
+    if (part.isTransaction) continue;
+    if (isOverBudget(request, answer) || mustWait(args, ran, answer, request.version)) return false;
+  }
+  return true;
+}
+
+// A watched key has changed once it expires.
+Millis firstDeadlineOf(std::span<const Watch> watches, const Dataset& data) {
+  Millis first = never;
+  for (const Watch& watch : watches) {
+    const Item* item = data.database(watch.database).find(watch.key);
+    if (item != nullptr) first = std::min(first, item->nextDeadlineFrom(data.now()));
+  }
+  return first;
+}
+
+std::uint64_t workOf(const RequestState& request) {
+  return request.work + (workPerInstruction * request.scriptInstructions);
 }
 
 }  // namespace
@@ -289,39 +269,57 @@ std::string Store::run(const Context& context, std::string_view bytes) {
   if (std::exchange(currentEntry_, context.index) != context.index) entryWork_ = entryActions_ = 0;
   if (entryWork_ >= entryWorkBudget) return {};
   std::optional<RequestReader> reader = RequestReader::open(bytes);
-  if (!reader || reader->header().since() > version) return answerToInvalidRequest(version);
+  if (!reader || reader->since() > version) return answerToInvalidRequest(version);
   const RequestHeader& header = reader->header();
   if (millisOf(context.time) > header.deadline) return {};
-  RequestState request = {.version = version,
-                          .limits = header.limits,
-                          .random = {.seed = context.seed},
-                          .database = header.database,
-                          .observer = observer_,
-                          .isDiskFull = header.isDiskFull,
-                          .isTransaction = header.isTransaction,
-                          .isTimeAhead = header.isTimeAhead};
-  const std::uint64_t salt = request.random.next();
+  Progress progress = {.random = {.seed = context.seed}, .database = header.database};
+  const std::uint64_t salt = progress.random.next();
   for (Keyspace& keys : data_.databasesInUse()) keys.advance(millisOf(context.time), salt);
   data_.setDefaults(version);
-  AnswerBuilder answer(header, version);
+  for (std::size_t i = 0; i < reader->partCount() && progress.work < workBudget; ++i) {
+    if (!runPart(context, reader->part(i), bytes.size(), progress)) break;
+  }
+  return std::move(progress.answer);
+}
+
+// Each part has the limits of a request. Returns whether a further one may run.
+bool Store::runPart(const Context& context, const RequestPart& part, std::uint64_t requestBytes,
+                    Progress& progress) {
+  const RequestHeader& header = part.header();
+  RequestState request = {.version = context.version,
+                          .limits = header.limits,
+                          .random = progress.random,
+                          .database = progress.database,
+                          .observer = observer_,
+                          .isDiskFull = header.isDiskFull,
+                          .isTransaction = part.isTransaction,
+                          .isTimeAhead = header.isTimeAhead};
+  AnswerBuilder answer(progress.answer, header, part.isTransaction, context.version);
   Evictor evictor(data_, request);
   evictor.admit();
-  if (!admitUser(*reader, data_, request, answer) ||
-      (header.isTransaction && !beginTransaction(*reader, data_, request, answer))) {
-    if (request.hasNamedUser) entryWork_ += request.work;
-    return answer.take();
+  if (part.begin != 0) {
+    freeExpiredIfFull(data_, request);
+    evictor.admit();
   }
-  applyCommands(*reader, bytes.size(), data_, request, evictor, answer);
-  if (reader->size() == 0) evictor.evict(maxEvictionsPerEmptyRequest);
+  if (!admitUser(part, data_, request)) return false;
+  if (part.isTransaction && !beginTransaction(part, data_, request, answer)) {
+    if (request.hasNamedUser) entryWork_ += request.work;
+    progress.work += request.work;
+    return !answer.isOverBudget();
+  }
+  const bool goesOn = applyCommands(part, requestBytes, data_, request, evictor, answer);
+  if (part.reader->size() == 0) evictor.evict(maxEvictionsPerEmptyRequest);
   data_.settleMemory();
-  fitLoadedScripts(*reader, bytes.size(), data_, request);
+  fitLoadedScripts(part, requestBytes, data_, request);
   tellLookups(observer_, request.lookups);
   if (request.audit.count != 0 && observer_ != nullptr) tellAudit(context, header.address, request);
   if (!request.deniedCalls.empty() && observer_ != nullptr)
     observer_->onCallsDenied(header.user, header.address, request.deniedCalls);
-  entryWork_ += request.work + request.sharedWork +
-                (workPerInstruction * request.scriptInstructions) + answer.written();
-  return answer.take();
+  entryWork_ += workOf(request) + request.sharedWork + answer.written();
+  progress.random = request.random;
+  progress.database = request.database;
+  progress.work += workOf(request);
+  return goesOn && !answer.isOverBudget();
 }
 
 void Store::tellAudit(const Context& context, std::string_view address,
@@ -341,30 +339,31 @@ std::optional<std::string> Store::read(std::string_view bytes, Millis clock, std
                                        MachineVersion version) const {
   std::optional<RequestReader> reader = RequestReader::open(bytes);
   if (!reader) return answerToInvalidRequest(version);
-  RequestState request = {.version = version,
-                          .limits = reader->header().limits,
-                          .random = {.seed = seed},
-                          .database = reader->header().database};
-  if (!reader->header().watches.empty()) return std::nullopt;
-  const bool isTransaction = reader->header().isTransaction;
-  AnswerBuilder answer(reader->header(), version);
-  if (!admitUser(*reader, data_, request, answer)) return answer.take();
-  if (isTransaction) answer.add([](Reply& reply) { reply.ok(); });
-  std::optional<Savepoint> noSavepoint;
-  for (std::size_t i = 0; i < reader->size(); ++i) {
-    prefetchKeys(*reader, i, data_.database(request.database));
-    const Args args = reader->command(i);
-    answer.add(args, request, [&](const CommandSpec& command, Reply& reply) {
-      if (!isTransaction && !acl::permits(request, command, args, reply)) return;
-      execute(command, ReadCall{args, reply, data_, request});
-    });
+  Progress progress = {.random = {.seed = seed}, .database = reader->header().database};
+  Lookups lookups;
+  bool goesOn = true;
+  for (std::size_t i = 0; i < reader->partCount() && goesOn; ++i) {
+    const RequestPart part = reader->part(i);
+    RequestState request = {.version = version,
+                            .limits = part.header().limits,
+                            .random = progress.random,
+                            .validUntil = firstDeadlineOf(part.watches, data_),
+                            .database = progress.database,
+                            .lookups = lookups,
+                            .isTransaction = part.isTransaction};
+    AnswerBuilder answer(progress.answer, part.header(), part.isTransaction, version);
+    if (!admitUser(part, data_, request)) break;
+    if (!part.isTransaction || beginTransaction(part, data_, request, answer))
+      goesOn = readCommands(part, data_, std::max<Millis>(clock, 0), request, answer);
     if (std::max<Millis>(clock, 0) >= request.validUntil) return std::nullopt;
-    if (settleLimit(request, noSavepoint, isTransaction, answer) && isTransaction) break;
-    if (i == 0) answer.reserveTimes(reader->size());
-    if (!isTransaction && (answer.isOverBudget() || request.work >= workBudget)) break;
+    lookups = request.lookups;
+    progress.random = request.random;
+    progress.database = request.database;
+    progress.work += workOf(request);
+    goesOn = goesOn && progress.work < workBudget && !answer.isOverBudget();
   }
-  tellLookups(observer_, request.lookups);
-  return answer.take();
+  tellLookups(observer_, lookups);
+  return std::move(progress.answer);
 }
 
 bool Store::isLongRead(std::string_view bytes, MachineVersion version) const {

@@ -8,6 +8,7 @@
 #include "machine/state_machine.h"
 #include "redis/commands/command.h"
 #include "redis/keyspace/dataset.h"
+#include "redis/request.h"
 
 namespace raft::redis {
 
@@ -29,7 +30,7 @@ class Store {
   std::string apply(const Context& context, std::string_view request);
 
   // Answers a read-only request without a log entry. Returns nothing if the request must go
-  // through the log after all: it has watches, a pop finds a key, or a reply depends on the time
+  // through the log after all: a pop finds a key, a script writes, or a reply depends on the time
   // or on a key that has expired by `clock`. Only entries expire keys, so an expired key never
   // reappears, whatever the clocks do. `version` is the one in force.
   std::optional<std::string> read(std::string_view request, Millis clock, std::uint64_t seed,
@@ -56,7 +57,17 @@ class Store {
   std::uint64_t digest() const { return data_.digest(); }
 
  private:
+  // What one part of a request leaves to the next.
+  struct Progress {
+    Random random = {};
+    DatabaseIndex database = 0;
+    std::uint64_t work = 0;
+    std::string answer = {};
+  };
+
   std::string run(const Context& context, std::string_view request);
+  bool runPart(const Context& context, const RequestPart& part, std::uint64_t requestBytes,
+               Progress& progress);
   void tellChanges(std::string_view request) const;
   void tellAudit(const Context& context, std::string_view address, const RequestState& request);
 

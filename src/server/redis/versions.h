@@ -22,7 +22,10 @@
 //       subscribers for scripts; refuses new deadlines of fields and longer names at full memory,
 //       and frees expired keys within a pipeline there; demands `showsValue` and
 //       `needsOfAllKeys` of the rows, and lists only the keys that a user's patterns match;
-//       keeps each TTL when the time jumps ahead, and has isTimeAhead of request.h
+//       keeps each TTL when the time jumps ahead, and has isTimeAhead of request.h; takes requests
+//       of several parts, and ends one at a blocking command that has to wait; charges a count of
+//       an intersection only up to its LIMIT, a HyperLogLog by its size, and nothing for moving a
+//       string; keeps the order of a small hash's fields, and samples a sorted set by rank
 //
 // A released version never changes: not its commands, options, prices or words. The recorded logs
 // in tests/released/ guard that.
@@ -40,6 +43,7 @@ constexpr MachineVersion firstVersionWithAnyName = 6;  // see commands/absent.h
 constexpr MachineVersion firstVersionWithLogouts = 6;  // also that of `default`, by `off`
 constexpr MachineVersion firstVersionOfRedis74 = 6;
 constexpr MachineVersion firstVersionThatFollowsClocks = 7;
+constexpr MachineVersion firstVersionWithParts = 7;  // of a request
 
 constexpr bool undoesAtLimits(MachineVersion version) { return version.value >= 3; }
 constexpr bool pricesCacheMisses(MachineVersion version) { return version.value >= 3; }
@@ -60,6 +64,9 @@ constexpr bool parksEveryPop(MachineVersion version) { return version.value >= 7
 constexpr bool redeliversByDefault(MachineVersion version) { return version.value >= 7; }
 constexpr bool countsSubscribers(MachineVersion version) { return version.value >= 7; }
 constexpr bool limitsAllGrowth(MachineVersion version) { return version.value >= 7; }
+constexpr bool ordersFields(MachineVersion version) { return version.value >= 7; }
+constexpr bool pricesByAnswer(MachineVersion version) { return version.value >= 7; }
+constexpr bool samplesByRank(MachineVersion version) { return version.value >= 7; }
 constexpr bool guardsAllData(MachineVersion version) { return version.value >= 7; }
 
 // In versions 2 to 4, no budget, limit or price depends on the words or length of an error. What

@@ -130,7 +130,7 @@ std::string contentsOf(const Store& store) {
       const std::string type = ask({"TYPE", key});
       if (type == "+string\r\n") ask({"GET", key});
       if (type == "+list\r\n") ask({"LRANGE", key, "0", "-1"});
-      if (type == "+hash\r\n") ask({"HGETALL", key});
+      if (type == "+hash\r\n") ask({"HRANDFIELD", key, "1000000", "WITHVALUES"});  // in one order
       if (type == "+set\r\n") ask({"SMEMBERS", key});
       if (type == "+zset\r\n") ask({"ZRANGE", key, "0", "-1", "WITHSCORES"});
       if (type == "+stream\r\n") ask({"XINFO", "STREAM", key, "FULL", "COUNT", "0"});
@@ -184,6 +184,20 @@ constexpr auto differences = std::to_array<Difference>({
        return (c.calls("SMEMBERS") || c.calls(":set")) && c.hasSameEffect() &&
               std::ranges::is_permutation(c.old.replies, c.now.replies);
      }},
+    {7, "a small hash keeps its order",
+     [](const Case& c) {
+       const bool lists =
+           c.calls("hgetall") || c.calls("hkeys") || c.calls("hvals") || c.calls("hscan");
+       return lists && c.hasSameEffect() &&
+              std::ranges::is_permutation(c.old.replies, c.now.replies);
+     }},
+    {7, "that order takes memory",
+     [](const Case& c) {
+       return (c.calls("usage") && c.calls(":hash") && c.old.contents == c.now.contents) ||
+              (c.now.replies.contains("OOM ") && c.now.contents.contains("+hash"));
+     }},
+    {7, "a sorted set is sampled by rank",
+     [](const Case& c) { return c.calls("zrandmember") && c.old.contents == c.now.contents; }},
     {3, "a Lua table has its long keys in another order",
      [](const Case& c) { return c.calls("rep(40)") && c.hasSameEffect(); }},
     {3, "pcall does not hide a limit that Redis lacks",

@@ -16,6 +16,7 @@ namespace raft::serve {
 // The upper bound of --max-request. The rest of an entry is for the request's header.
 constexpr std::uint64_t maxRequestBytes = node::maxCommandBytes - redis::maxRequestHeaderBytes;
 constexpr std::size_t clientReadBytes = std::size_t{16} << 10;
+constexpr std::size_t idleClientReadBytes = 512;
 // With more unprocessed input than this, the member stops reading from a busy client.
 constexpr std::size_t maxClientBacklogBytes = std::size_t{1} << 20;
 // Takes the place of --max-reply until a client has authenticated.

@@ -21,6 +21,7 @@ Workloads drawWorkloads(World& world) {
                                   {"tracking workload", trackingWorkload},
                                   {"field workload", fieldWorkload},
                                   {"table workload", tableWorkload},
+                                  {"pipeline workload", pipelineWorkload},
                                   {"user workload", userWorkload}}) {
     if (world.swarm.has(row)) workloads.push_back(make(world));
   }
@@ -35,7 +36,7 @@ Workloads drawCacheWorkloads(World& world) {
   workloads.push_back(queueWorkload(world));
   if (world.swarm.has("message workload")) workloads.push_back(messageWorkload(world));
   for (const char* row : {"stream workload", "bulk workload", "tracking workload", "field workload",
-                          "table workload", "user workload"})
+                          "table workload", "pipeline workload", "user workload"})
     world.timeline.counters.erase(row);
   if (world.swarm.has("object workload")) workloads.push_back(objectWorkload(world));
   return workloads;

@@ -37,6 +37,8 @@ std::unique_ptr<Workload> trackingWorkload(World& world);
 std::unique_ptr<Workload> fieldWorkload(World& world);
 // Each command with keys, from the command table.
 std::unique_ptr<Workload> tableWorkload(World& world);
+// Pipelines that mix transactions, SELECT, WATCH, blocking pops, errors, limits and a user.
+std::unique_ptr<Workload> pipelineWorkload(World& world);
 // An admin who grants and revokes, and clients of that user. Its judge restarts all members.
 std::unique_ptr<Workload> userWorkload(World& world);
 // A full cache in two databases, and locks in database 0. Its memory limit has no room for bulk.

@@ -63,6 +63,7 @@ const Row Rows::settings_[] = {
   {"tracking workload",        {  0,   0,   0,   0,   0,  40,   0}},
   {"field workload",           {  0,   0,   0,   0,   0,  20,   0}},
   {"table workload",           {  0,   0,   0,   0,   0,  25,   0}},
+  {"pipeline workload",        {  0,   0,   0,   0,   0,  40,   0}},
   {"user workload",            {  0,   0,   0,   0,   0,  50,   0}},
 };
 

@@ -35,10 +35,10 @@ std::optional<Rejection> checkCommand(const Caller& caller, const CommandSpec& c
                 "' to a named user: log in as the admin");
 }
 
-bool needsNoLogin(const RequestReader& reader) {
-  if (reader.header().limits.memoryBytes == exemptMemoryBytes) return true;  // it puts jobs back
-  for (std::size_t i = 0; i < reader.size(); ++i) {
-    const Args args = reader.command(i);
+bool needsNoLogin(const RequestPart& part) {
+  if (part.header().limits.memoryBytes == exemptMemoryBytes) return true;  // it puts jobs back
+  for (std::size_t i = 0; i < part.size(); ++i) {
+    const Args args = part.command(i);
     const std::string_view own = args[0].empty() && args.size() > 1 ? args[1] : "";
     if (own != "census" && own != "release" && own != "redeliver" &&
         kindOf(args) != CommandKind::Ping)
@@ -47,7 +47,7 @@ bool needsNoLogin(const RequestReader& reader) {
   return true;
 }
 
-std::optional<Rejection> checkTransaction(const RequestReader& reader, RequestState& request) {
+std::optional<Rejection> checkTransaction(const RequestPart& part, RequestState& request) {
   Caller caller = callerOf(request);
   const auto checkNext = [&](Args args) -> std::optional<Rejection> {
     const ResolvedCommand command = resolve(args, request.version);
@@ -61,8 +61,8 @@ std::optional<Rejection> checkTransaction(const RequestReader& reader, RequestSt
   for (const std::string_view name : {"exec", "multi"}) {
     if (auto rejection = checkNext({&name, 1})) return rejection;
   }
-  for (std::size_t i = 0; i < reader.size(); ++i) {
-    if (auto rejection = checkNext(reader.command(i))) return rejection;
+  for (std::size_t i = 0; i < part.size(); ++i) {
+    if (auto rejection = checkNext(part.command(i))) return rejection;
   }
   return std::nullopt;
 }

@@ -26,10 +26,10 @@ inline Caller callerOf(const RequestState& request) {
 std::optional<Rejection> checkCommand(const Caller& caller, const CommandSpec& command, Args args,
                                       std::uint64_t& work);
 // The same for MULTI, all commands of this transaction, and EXEC.
-std::optional<Rejection> checkTransaction(const RequestReader& reader, RequestState& request);
+std::optional<Rejection> checkTransaction(const RequestPart& part, RequestState& request);
 
 // Whether a member has made the request for itself, or only to get a read index.
-bool needsNoLogin(const RequestReader& reader);
+bool needsNoLogin(const RequestPart& part);
 
 // Whether the request's user may run the command. If not, it has replied with an error.
 inline bool permits(RequestState& request, const CommandSpec& command, Args args, Reply& reply) {

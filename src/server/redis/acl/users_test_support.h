@@ -33,7 +33,6 @@ class NamedUsers : public testing::Test, protected waiters_support::FakeMember {
           .append(record.action);
     };
     server.store = Store(&observer);
-    server.service.version = [this] { return server.version; };
     EXPECT_EQ(byAdmin("ACL SETUSER ann on >secret ~a* &a* +@all db=0,1"), ok);
     EXPECT_EQ(byAnn("AUTH ann secret"), ok);
     audit.clear();

@@ -1,7 +1,8 @@
 // The commands that count or find bits in a range of a string.
+#include <array>
 #include <bit>
-#include <cstring>
 
+#include "raft/little_endian.h"
 #include "redis/commands/bits.h"
 #include "redis/commands/collections.h"
 
@@ -54,15 +55,34 @@ Parsed<IndexRange> parseSearchedRange(Args words, std::uint64_t bytes) {
   return bitsBetween(*first, *last, *unit, bytes);
 }
 
+// Without the processor's own instruction, which a portable build lacks, std::popcount() is a call
+// for each word. Here each byte of a word sums up its own ones, which the compiler vectorises.
 std::int64_t countOnes(std::string_view bytes) {
-  std::int64_t ones = 0;
-  std::uint64_t word = 0;
-  for (; bytes.size() >= sizeof word; bytes.remove_prefix(sizeof word)) {
-    std::memcpy(&word, bytes.data(), sizeof word);
-    ones += std::popcount(word);
+  constexpr std::uint64_t eachByte = 0x0101'0101'0101'0101;
+  constexpr std::size_t blockBytes = 8 * 30;  // no byte of the sums overflows
+  std::uint64_t ones = 0;
+  for (; bytes.size() >= blockBytes; bytes.remove_prefix(blockBytes)) {
+    std::uint64_t sums = 0;
+    for (std::size_t at = 0; at < blockBytes; at += 8) {
+      std::uint64_t word = loadLittleEndian({bytes.data() + at, 8});
+      word -= (word >> 1) & (0x55 * eachByte);
+      word = (word & (0x33 * eachByte)) + ((word >> 2) & (0x33 * eachByte));
+      sums += (word + (word >> 4)) & (0x0F * eachByte);
+    }
+    for (; sums != 0; sums >>= 8) ones += sums % 256;
   }
+  for (; bytes.size() >= 8; bytes.remove_prefix(8)) ones += std::popcount(loadLittleEndian(bytes));
   for (const char byte : bytes) ones += std::popcount(static_cast<std::uint8_t>(byte));
-  return ones;
+  return static_cast<std::int64_t>(ones);
+}
+
+// The offset of the first other byte from `at` on, or else the size.
+std::size_t skipBytes(std::string_view bytes, std::size_t at, char skipped) {
+  std::array<char, 256> block = {};
+  block.fill(skipped);
+  while (bytes.substr(std::min(at, bytes.size())).starts_with({block.data(), block.size()}))
+    at += block.size();
+  return std::min(bytes.find_first_not_of(skipped, at), bytes.size());
 }
 
 // Counts the ones before this bit in its own byte.
@@ -74,10 +94,7 @@ int countOnesBefore(std::string_view value, std::uint64_t bit) {
 std::uint64_t findBit(std::string_view value, IndexRange range, bool wanted) {
   const std::string_view wholeBytes = value.substr(0, range.end / 8);
   for (std::uint64_t at = range.begin; at < range.end; ++at) {
-    if (at % 8 == 0) {
-      at = 8 * std::min(wholeBytes.find_first_not_of(wanted ? '\0' : '\xFF', at / 8),
-                        wholeBytes.size());
-    }
+    if (at % 8 == 0) at = 8 * skipBytes(wholeBytes, at / 8, wanted ? '\0' : '\xFF');
     if (at == range.end || bitAt(value, at) == wanted) return at;
   }
   return range.end;

@@ -9,6 +9,7 @@
 #include "redis/commands/sort.h"
 #include "redis/commands/streams_read.h"
 #include "redis/eviction.h"
+#include "redis/lua/eval.h"
 
 namespace raft::redis {
 
@@ -316,6 +317,7 @@ void execute(const CommandSpec& command, const ReadCall& call) {
   }
   if (command.operands == Operands::Sort) return sortAsRead(call);
   if (command.has(CommandSpec::Pop)) return popAsRead(command, call);
+  if (command.runsScript()) return evalAsRead(command, call);
   call.reply.error("ERR '" + std::string(command.name) + "' cannot run here");
 }
 

@@ -80,10 +80,12 @@ struct RequestState {
     unsupported = name;
     notePassed(PassedLimit::Unsupported);
   }
+  // The most steps that the next command may take.
+  std::uint64_t mostWork() const { return work < maxWork ? maxWorkAtOnce : maxCheapWork; }
   // Whether a command may take so many steps. If it returns false, it has replied with an error,
   // and the command must do nothing.
   bool allows(std::uint64_t steps, Reply& reply) {
-    if (steps <= (work < maxWork ? maxWorkAtOnce : maxCheapWork)) return true;
+    if (steps <= mostWork()) return true;
     reply.error(tooMuchWorkText(version));
     notePassed(PassedLimit::Work);
     return false;
@@ -119,10 +121,16 @@ struct ReadCall {
   const Keyspace& keys() const { return data.database(request.database); }
   // Returns the key's item, or null. The reply is valid only until the item expires.
   const Item* find(std::string_view key) const {
+    const Item* item = findKey(key);
+    if (item != nullptr && item->hasFieldDeadlines())
+      request.validUntil = std::min(request.validUntil, item->nextDeadlineFrom(keys().now()));
+    return item;
+  }
+  // As find(), for a reply that does not change when just any field of a hash expires.
+  const Item* findKey(std::string_view key) const {
     const Item* item = keys().find(key);
     ++(item != nullptr ? request.lookups.hits : request.lookups.misses);
-    if (item != nullptr)
-      request.validUntil = std::min(request.validUntil, item->nextDeadlineFrom(keys().now()));
+    if (item != nullptr) request.validUntil = std::min(request.validUntil, item->end());
     return item;
   }
   // As find(). If it returns nothing, the key has another type, and it has replied with an error.
@@ -234,6 +242,10 @@ struct CommandSpec {
   bool hasTrait(int trait) const { return (traits & trait) != 0; }
   bool is(CommandKind other) const { return kind == other; }
   bool runsScript() const { return is(CommandKind::ScriptByText) || is(CommandKind::ScriptBySha); }
+  bool needsStore() const {
+    return std::holds_alternative<ReadHandler>(handler) ||
+           std::holds_alternative<WriteHandler>(handler);
+  }
   bool isContainer() const {
     return std::holds_alternative<std::monostate>(handler) || hasTrait(trait::hasSubcommands);
   }
@@ -269,8 +281,8 @@ CommandKind kindOf(Args args);
 // Runs a resolved command that has a stateless, read or write handler. It rejects a DenyOom command
 // while isOverMemoryLimit().
 void execute(const CommandSpec& command, const WriteCall& call, bool mayOverdraw = false);
-// Runs a resolved command that has a stateless or read handler, or is a CommandSpec::Pop. A pop
-// that finds a key lets the request go through the log.
+// Runs a resolved command that has a stateless or read handler, or is a CommandSpec::Pop or a
+// script. A pop that finds a key, and a script that writes, let the request go through the log.
 void execute(const CommandSpec& command, const ReadCall& call);
 // Whether the command is a CommandSpec::Pop whose keys are missing.
 bool isEmptyPop(const CommandSpec& command, Args args, const Keyspace& keys);

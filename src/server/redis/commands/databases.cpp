@@ -18,6 +18,17 @@ bool copyItem(const WriteCall& call, const Item& item, Keyspace& target, std::st
   return true;
 }
 
+// The same, for an item whose old key goes. No later change has to copy the value then.
+bool moveItem(const WriteCall& call, const Item& item, Keyspace& target, std::string_view key) {
+  if (pricesByAnswer(call.request.version)) {
+    target.copy(key, item);
+  } else if (!copyItem(call, item, target, key)) {
+    return false;
+  }
+  call.keys().erase(call.args[1]);
+  return true;
+}
+
 void notifyRename(const WriteCall& call) {
   notify(call, EventClass::Generic, "rename_from", call.args[1]);
   notify(call, EventClass::Generic, "rename_to", call.args[2]);
@@ -39,8 +50,7 @@ void renameCommand(const WriteCall& call) {
   if (item == nullptr) return call.reply.error(noSuchKey);
   if (call.args[1] == call.args[2]) return call.reply.ok();
   if (!admitName(call, call.args[1], call.args[2])) return;
-  if (!copyItem(call, *item, call.keys(), call.args[2])) return;
-  call.keys().erase(call.args[1]);
+  if (!moveItem(call, *item, call.keys(), call.args[2])) return;
   notifyRename(call);
   call.reply.ok();
 }
@@ -49,8 +59,7 @@ void renameCommand(const WriteCall& call) {
 void moveIfMissing(const WriteCall& call, const Item& item, Keyspace& target,
                    std::string_view key) {
   if (target.find(key) != nullptr) return call.reply.integer(0);
-  if (!admitName(call, call.args[1], key) || !copyItem(call, item, target, key)) return;
-  call.keys().erase(call.args[1]);
+  if (!admitName(call, call.args[1], key) || !moveItem(call, item, target, key)) return;
   call.reply.integer(1);
   if (&target == &call.keys()) return notifyRename(call);
   notify(call, EventClass::Generic, "move_from", call.args[1]);

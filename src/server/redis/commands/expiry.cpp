@@ -24,7 +24,7 @@ void expireGeneric(const WriteCall& call, TimeFormat format) {
 }
 
 void ttlGeneric(const ReadCall& call, TimeFormat format) {
-  const Item* item = call.find(call.args[1]);
+  const Item* item = call.findKey(call.args[1]);
   if (item == nullptr) return call.reply.integer(-2);
   if (item->deadline() == never) return call.reply.integer(-1);
   const Millis time = item->deadline() - (format.isAbsolute ? 0 : call.data.now());

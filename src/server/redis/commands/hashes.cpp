@@ -13,12 +13,23 @@
 namespace raft::redis {
 namespace hashes {
 
-std::optional<fields::Live> findFields(const ReadCall& call) {
-  const Item* item = call.find(call.args[1]);
+namespace {
+
+std::optional<fields::Live> fieldsOf(const Item* item, const ReadCall& call) {
   if (item == nullptr || item->type() == ValueType::Hash)
-    return fields::Live(item, call.keys().now());
+    return fields::Live(item, call.keys().now(), &call.request.validUntil);
   call.reply.error(wrongType);
   return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<fields::Live> findFields(const ReadCall& call) {
+  return fieldsOf(call.find(call.args[1]), call);
+}
+
+std::optional<fields::Live> findNamedFields(const ReadCall& call) {
+  return fieldsOf(call.findKey(call.args[1]), call);
 }
 
 std::optional<Elements> withoutExpired(const ReadCall& call, const fields::Live& hash) {
@@ -28,7 +39,7 @@ std::optional<Elements> withoutExpired(const ReadCall& call, const fields::Live&
   const std::uint64_t lookups = std::min(lookupsPerFreedField * hash.expired(), count);
   if (!call.request.spend(workPerLookup * lookups, call.reply)) return std::nullopt;
   Elements live;
-  if (lookups < count) {
+  if (lookups < count || fields::haveOrder(hash.elements())) {
     live = hash.elements();
     fields::removeEarliest(live, hash.expired());
     return live;
@@ -54,12 +65,15 @@ std::uint64_t putFields(const WriteCall& call, const fields::Live& hash, Args pa
   std::uint64_t added = 0;
   const Millis now = call.keys().now();
   call.keys().edit(call.args[1], ValueType::Hash, [&](Elements& elements) {
+    fields::Editor editor(elements, ordersFields(call.request.version));
     for (std::size_t i = 0; i < pairs.size(); i += 2) {
       const Millis deadline = hash.haveDeadlines() ? fields::deadlineOf(elements, pairs[i]) : never;
       if (deadline < (old == OldDeadline::Kept ? now : never))
         fields::setDeadline(elements, pairs[i], never);
-      added += elements.put(hashed::keyOf(pairs[i]), pairs[i + 1]) || deadline < now ? 1U : 0U;
+      if (deadline < now) editor.remove(pairs[i]);
+      added += editor.put(pairs[i], pairs[i + 1]) ? 1U : 0U;
     }
+    editor.finish();
     return true;
   });
   return added;
@@ -69,11 +83,13 @@ std::uint64_t removeFields(const WriteCall& call, const fields::Live& hash, Args
   std::uint64_t removed = 0;
   const Millis now = call.keys().now();
   call.keys().edit(call.args[1], ValueType::Hash, [&](Elements& elements) {
+    fields::Editor editor(elements, false);
     for (const std::string_view name : names) {
       if (hash.haveDeadlines() && fields::deadlineOf(elements, name) < now) continue;
       if (hash.haveDeadlines()) fields::setDeadline(elements, name, never);
-      removed += elements.remove(hashed::keyOf(name)) ? 1U : 0U;
+      removed += editor.remove(name) ? 1U : 0U;
     }
+    editor.finish();
     return removed > 0;
   });
   if (removed > 0) notifyRemoval(call, EventClass::Hash, "hdel", call.args[1]);
@@ -82,7 +98,7 @@ std::uint64_t removeFields(const WriteCall& call, const fields::Live& hash, Args
 
 namespace {
 
-void writeValue(Reply& reply, std::string_view value) { reply.bulk(value); }
+void writeValue(Reply& reply, const Element& field) { reply.bulk(field.value); }
 
 std::uint64_t setFields(const WriteCall& call, const fields::Live& hash) {
   const std::uint64_t added = putFields(call, hash, call.args.subspan(2), OldDeadline::Dropped);
@@ -101,7 +117,7 @@ std::optional<std::uint64_t> setPairs(const WriteCall& call) {
     call.reply.error(wrongArityText(lowerCase(call.args[0])));
     return std::nullopt;
   }
-  const auto hash = findFields(call.asRead());
+  const auto hash = findNamedFields(call.asRead());
   if (!hash) return std::nullopt;
   return setFields(call, *hash);
 }
@@ -115,19 +131,20 @@ void hmset(const WriteCall& call) {
 }
 
 void hsetnx(const WriteCall& call) {
-  if (const auto hash = findFields(call.asRead()))
+  if (const auto hash = findNamedFields(call.asRead()))
     replyWithCount(call.reply, hash->find(call.args[2]) ? 0 : setFields(call, *hash));
 }
 
 void hget(const ReadCall& call) {
-  const auto hash = findFields(call);
+  const auto hash = findNamedFields(call);
   if (!hash) return;
   const std::optional<std::string_view> value = hash->find(call.args[2]);
   value ? call.reply.bulk(*value) : call.reply.null();
 }
 
 void hmget(const ReadCall& call) {
-  if (const auto hash = findFields(call)) replyWithFields(call.reply, *hash, call.args.subspan(2));
+  if (const auto hash = findNamedFields(call))
+    replyWithFields(call.reply, *hash, call.args.subspan(2));
 }
 
 void hlen(const ReadCall& call) {
@@ -135,26 +152,28 @@ void hlen(const ReadCall& call) {
 }
 
 void hexists(const ReadCall& call) {
-  if (const auto hash = findFields(call)) call.reply.integer(hash->find(call.args[2]) ? 1 : 0);
+  if (const auto hash = findNamedFields(call)) call.reply.integer(hash->find(call.args[2]) ? 1 : 0);
 }
 
 void hstrlen(const ReadCall& call) {
-  if (const auto hash = findFields(call))
+  if (const auto hash = findNamedFields(call))
     replyWithCount(call.reply, hash->find(call.args[2]).value_or("").size());
 }
 
 void hdel(const WriteCall& call) {
-  if (const auto hash = findFields(call.asRead()))
+  if (const auto hash = findNamedFields(call.asRead()))
     replyWithCount(call.reply, removeFields(call, *hash, call.args.subspan(2)));
 }
 
 void replyWithAll(const ReadCall& call, bool hasFields, bool hasValues) {
   const auto hash = findFields(call);
-  if (!hash || !spendOnVisits(call, hash->size())) return;
+  if (!hash) return;
+  const std::uint64_t size = hash->size();
+  if (!spendOnVisits(call, size)) return;
   const std::optional<Elements> live = withoutExpired(call, *hash);
   if (!live) return;
-  hasFields&& hasValues ? call.reply.map(hash->size()) : call.reply.array(hash->size());
-  live->visit(0, hash->size(), [&](Element element) {
+  hasFields&& hasValues ? call.reply.map(size) : call.reply.array(size);
+  fields::visit(*live, [&](const Element& element) {
     if (hasFields) call.reply.bulk(hashed::nameOf(element));
     if (hasValues) call.reply.bulk(element.value);
     return !call.reply.isTruncated();
@@ -168,7 +187,7 @@ void hgetall(const ReadCall& call) { replyWithAll(call, true, true); }
 void hincrby(const WriteCall& call) {
   const std::optional<std::int64_t> increment = parseInteger(call.args[3]);
   if (!increment) return call.reply.error(notAnInteger);
-  const auto hash = findFields(call.asRead());
+  const auto hash = findNamedFields(call.asRead());
   if (!hash) return;
   const std::optional<std::int64_t> old = parseInteger(hash->find(call.args[2]).value_or("0"));
   if (!old) return call.reply.error("ERR hash value is not an integer");
@@ -183,7 +202,7 @@ void hincrbyfloat(const WriteCall& call) {
   const std::optional<ExtendedFloat> increment = parseFloat(call.args[3]);
   if (!increment) return call.reply.error(notAFloat);
   if (increment->isInfinite) return call.reply.error("ERR value is NaN or Infinity");
-  const auto hash = findFields(call.asRead());
+  const auto hash = findNamedFields(call.asRead());
   if (!hash) return;
   const std::string_view oldText = hash->find(call.args[2]).value_or("0");
   if (!call.request.spend(workOfParsingFloats(oldText, ""), call.reply)) return;

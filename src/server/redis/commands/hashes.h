@@ -9,6 +9,8 @@ namespace raft::redis::hashes {
 
 // Those of the first key. If it returns nothing, it has replied with an error.
 std::optional<fields::Live> findFields(const ReadCall& call);
+// The same, for a command that only looks up the fields that it names.
+std::optional<fields::Live> findNamedFields(const ReadCall& call);
 // Elements that begin with the unexpired fields. If it returns nothing, it has replied with an
 // error.
 std::optional<Elements> withoutExpired(const ReadCall& call, const fields::Live& hash);

@@ -100,7 +100,7 @@ void replyWithResults(Reply& reply, const std::vector<FieldResult>& results) {
 
 template <TimeFormat Format>
 void hexpire(const WriteCall& call) {
-  const auto hash = findFields(call.asRead());
+  const auto hash = findNamedFields(call.asRead());
   if (!hash) return;
   const auto deadline = parseFieldDeadline(call, call.args[2], Format);
   if (!deadline) return call.reply.error(deadline.error());
@@ -114,7 +114,7 @@ void hexpire(const WriteCall& call) {
 }
 
 void hpersist(const WriteCall& call) {
-  if (!findFields(call.asRead())) return;
+  if (!findNamedFields(call.asRead())) return;
   const Parsed<Args> names = parseFields(call.args.subspan(2));
   if (!names) return call.reply.error(names.error());
   if (!call.request.spend(workPerDeadline * names->size(), call.reply)) return;
@@ -123,7 +123,7 @@ void hpersist(const WriteCall& call) {
 
 template <TimeFormat Format>
 void httl(const ReadCall& call) {
-  const auto hash = findFields(call);
+  const auto hash = findNamedFields(call);
   if (!hash) return;
   const Parsed<Args> names = parseFields(call.args.subspan(2));
   if (!names) return call.reply.error(names.error());
@@ -131,7 +131,12 @@ void httl(const ReadCall& call) {
     if (!hash->find(name)) return Missing;
     const Millis deadline = hash->deadlineOf(name);
     if (deadline == never) return NoDeadline;
-    const Millis time = deadline - (Format.isAbsolute ? 0 : call.now());
+    const Millis time = deadline - (Format.isAbsolute ? 0 : call.data.now());
+    // As for TTL, the reply needs a new entry only once the member's clock would give another.
+    const Millis unchangedFor = (time + Format.unit - 1) % Format.unit;
+    if (!Format.isAbsolute)
+      call.request.validUntil =
+          std::min(call.request.validUntil, call.data.now() + unchangedFor + 1);
     return (time / Format.unit) + (time % Format.unit != 0 ? 1 : 0);
   };
   call.reply.array(names->size());
@@ -195,14 +200,14 @@ void takeFields(const WriteCall& call, const fields::Live& hash, Args names) {
 }
 
 void hgetdel(const WriteCall& call) {
-  const auto hash = findFields(call.asRead());
+  const auto hash = findNamedFields(call.asRead());
   if (!hash) return;
   const Parsed<Args> names = parseFields(call.args.subspan(2));
   names ? takeFields(call, *hash, *names) : call.reply.error(names.error());
 }
 
 void hgetex(const WriteCall& call) {
-  const auto hash = findFields(call.asRead());
+  const auto hash = findNamedFields(call.asRead());
   if (!hash) return;
   const auto options = parseFieldOptions(call, false);
   if (!options) return call.reply.error(options.error());
@@ -219,7 +224,7 @@ void hgetex(const WriteCall& call) {
 void hsetex(const WriteCall& call) {
   const auto options = parseFieldOptions(call, true);
   if (!options) return call.reply.error(options.error());
-  const auto hash = findFields(call.asRead());
+  const auto hash = findNamedFields(call.asRead());
   if (!hash) return;
   std::vector<std::string_view> names;
   for (std::size_t i = 0; i < options->operands.size(); i += 2)

@@ -22,11 +22,11 @@ void delCommand(const WriteCall& call) {
 
 void existsCommand(const ReadCall& call) {
   call.reply.integer(std::ranges::count_if(
-      call.args.subspan(1), [&](std::string_view key) { return call.find(key) != nullptr; }));
+      call.args.subspan(1), [&](std::string_view key) { return call.findKey(key) != nullptr; }));
 }
 
 void typeCommand(const ReadCall& call) {
-  const Item* item = call.find(call.args[1]);
+  const Item* item = call.findKey(call.args[1]);
   call.reply.status(item != nullptr ? nameOf(item->type()) : "none");
 }
 

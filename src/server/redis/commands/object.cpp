@@ -6,6 +6,7 @@
 #include "redis/commands/groups.h"
 #include "redis/keyspace/hash_fields.h"
 #include "redis/keyspace/hashed.h"
+#include "redis/keyspace/sorted_set.h"
 
 namespace raft::redis {
 namespace {
@@ -41,7 +42,7 @@ std::string_view encodingOf(const Item& item) {
       return item.hasFieldDeadlines() ? "listpackex" : "listpack";
     case ValueType::Set: return encodingOfSet(elements);
     case ValueType::SortedSet:
-      return fitsListpack(elements, elements.size() / 2, 128) ? "listpack" : "skiplist";
+      return fitsListpack(elements, sorted_set::sizeOf(elements), 128) ? "listpack" : "skiplist";
     default: return "stream";
   }
 }

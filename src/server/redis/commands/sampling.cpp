@@ -5,6 +5,7 @@
 
 #include "redis/commands/hashes.h"
 #include "redis/keyspace/hashed.h"
+#include "redis/keyspace/sorted_set.h"
 
 namespace raft::redis {
 namespace {
@@ -34,11 +35,16 @@ Parsed<Sample> parseSample(Args words, std::string_view valuesOption) {
   return sample;
 }
 
-// Before version 7, this also counts the deadlines of fields whose names are up to two zero bytes.
-std::uint64_t countNames(const Elements& elements, MachineVersion version) {
-  if (version.value >= 7) return fields::count(elements);
-  return elements.countBelow(hashed::lowestKey(hashed::maxHash + 1));
-}
+// The elements among which a command draws.
+struct Candidates {
+  Element at(std::uint64_t index) const { return elements.at(first + index); }
+
+  Elements elements = {};
+  std::uint64_t first = 0;
+  std::uint64_t names = 0;
+  // Before version 7, it also counts the deadlines of fields named by up to two zero bytes.
+  std::uint64_t drawn = names;
+};
 
 std::vector<std::uint64_t> drawAmong(Random& random, std::uint64_t size, const Sample& sample) {
   if (!sample.mayRepeat || size == 0)
@@ -49,17 +55,17 @@ std::vector<std::uint64_t> drawAmong(Random& random, std::uint64_t size, const S
 }
 
 // A draw that has met only names is stored data. Any other gave no reply, and is repeated.
-std::vector<std::uint64_t> drawNames(RequestState& request, const Elements& elements,
+std::vector<std::uint64_t> drawNames(RequestState& request, const Candidates& elements,
                                      const Sample& sample) {
-  const std::uint64_t names = fields::count(elements);
-  auto indexes = drawAmong(request.random, countNames(elements, request.version), sample);
+  const std::uint64_t names = elements.names;
+  auto indexes = drawAmong(request.random, elements.drawn, sample);
   if (std::ranges::all_of(indexes, [&](std::uint64_t it) { return it < names; })) return indexes;
   return drawAmong(request.random, names, sample);
 }
 
-void replyWithSample(const ReadCall& call, const Elements& elements, const Sample& sample,
+void replyWithSample(const ReadCall& call, const Candidates& elements, const Sample& sample,
                      const RandomMembers& kind) {
-  const std::uint64_t size = countNames(elements, call.request.version);
+  const std::uint64_t size = elements.drawn;
   const std::uint64_t count =
       sample.mayRepeat && size > 0 ? sample.count : std::min(sample.count, size);
   if (sample.mayRepeat && count > maxRepeatedMembers) {
@@ -75,7 +81,7 @@ void replyWithSample(const ReadCall& call, const Elements& elements, const Sampl
     const Element element = elements.at(index);
     if (hasPairs) call.reply.array(2);
     call.reply.bulk(hashed::nameOf(element));
-    if (sample.hasValues) kind.writeValue(call.reply, element.value);
+    if (sample.hasValues) kind.writeValue(call.reply, element);
   }
 }
 
@@ -87,6 +93,17 @@ std::optional<Elements> findMembers(const ReadCall& call, ValueType type) {
   }
   const Elements* elements = call.findElements(call.args[1], type);
   return elements != nullptr ? std::optional(*elements) : std::nullopt;
+}
+
+Candidates candidatesOf(Elements elements, ValueType type, MachineVersion version) {
+  const bool isSorted = type == ValueType::SortedSet;
+  if (isSorted && samplesByRank(version))
+    return {elements, sorted_set::firstRankAt(elements), sorted_set::sizeOf(elements)};
+  if (isSorted) elements = sorted_set::unfolded(elements);
+  Candidates candidates = {elements, 0, fields::count(elements)};
+  if (version.value < 7)
+    candidates.drawn = elements.countBelow(hashed::lowestKey(hashed::maxHash + 1));
+  return candidates;
 }
 
 }  // namespace
@@ -106,11 +123,12 @@ void replyWithRandomMembers(const ReadCall& call, const RandomMembers& kind) {
   if (!sample) return call.reply.error(sample.error());
   const std::optional<Elements> elements = findMembers(call, kind.type);
   if (!elements) return;
-  if (hasCount) return replyWithSample(call, *elements, *sample, kind);
+  const Candidates candidates = candidatesOf(*elements, kind.type, call.request.version);
+  if (hasCount) return replyWithSample(call, candidates, *sample, kind);
   if (elements->empty()) return call.reply.null();
   const std::uint64_t index =
-      drawNames(call.request, *elements, {.count = 1, .mayRepeat = true})[0];
-  call.reply.bulk(hashed::nameOf(elements->at(index)));
+      drawNames(call.request, candidates, {.count = 1, .mayRepeat = true})[0];
+  call.reply.bulk(hashed::nameOf(candidates.at(index)));
 }
 
 std::uint64_t bytesOfRandomMembers(Args args, const Keyspace& keys) {

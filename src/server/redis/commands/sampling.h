@@ -14,7 +14,7 @@ std::vector<std::uint64_t> sampleIndexes(Random& random, std::uint64_t size, std
 struct RandomMembers {
   ValueType type = ValueType::Set;
   std::string_view valuesOption = {};  // such as `withvalues`; empty for a set
-  void (*writeValue)(Reply& reply, std::string_view value) = nullptr;
+  void (*writeValue)(Reply& reply, const Element& element) = nullptr;
 };
 
 // Runs `COMMAND key [count [option]]`, on the elements that have the form of keyspace/hashed.h.

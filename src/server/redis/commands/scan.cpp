@@ -41,6 +41,7 @@ struct ScanStep {
 ScanStep nextScanStep(const Elements& elements, const ScanOptions& options) {
   const std::uint64_t size = countBelowHash(elements, UINT64_MAX);
   const std::uint64_t names = fields::count(elements);
+  if (size == 0) return {{0, elements.size()}};  // a folded sorted set, or nothing
   if (size <= maxScannedAtOnce) return {{0, names}};
   const std::uint64_t begin = std::min(countBelowHash(elements, options.cursor), names);
   if (options.count >= size - begin || options.count > names - begin) return {{begin, names}};
@@ -58,12 +59,16 @@ std::optional<std::vector<Element>> matchingElements(const ReadCall& call, const
   if (!call.request.spend(maxCheapWork + 1, call.reply)) return std::nullopt;
   std::vector<Element> found;
   std::uint64_t stepBudget = globStepBudget;
-  const bool isComplete = elements.visit(range.begin, range.end, [&](Element element) {
-    call.request.work += workPerVisit + freeGlobStepsPerByte * element.key.size();
-    const auto isMatch = globMatchesWithin(pattern, hashed::nameOf(element), stepBudget);
+  const auto match = [&](const Element& element) {
+    const std::string_view name = hashed::nameOf(element);
+    call.request.work += workPerVisit + freeGlobStepsPerByte * hashed::keyOf(name).size();
+    const auto isMatch = globMatchesWithin(pattern, name, stepBudget);
     if (isMatch.value_or(false)) found.push_back(element);
     return isMatch.has_value();
-  });
+  };
+  const bool isWholeHash = fields::haveOrder(elements) && range.size() == fields::count(elements);
+  const bool isComplete =
+      isWholeHash ? fields::visit(elements, match) : elements.visit(range.begin, range.end, match);
   call.request.work += 4 * (globStepBudget - stepBudget);
   if (isComplete) return found;
   call.reply.error(patternTooCostly);
@@ -78,7 +83,7 @@ void sortAsRedis(std::vector<Element>& found, ValueType type) {
                              [](Element member) { return parseInteger(hashed::nameOf(member)); });
   } else if (type == ValueType::SortedSet) {
     std::ranges::sort(found, {}, [](Element member) {
-      return std::pair(sorted_set::scoreIn(member.value), hashed::nameOf(member));
+      return std::pair(sorted_set::scoreIn(member), hashed::nameOf(member));
     });
   }
 }
@@ -112,26 +117,24 @@ Parsed<ScanOptions> parseScanOptions(Args words, bool takesType, bool takesNoVal
   return search;
 }
 
-void scanElements(const ReadCall& call, ValueType type,
-                  void (*writeValue)(Reply& reply, std::string_view value)) {
+namespace {
+
+void scanElementsOf(const ReadCall& call, const Elements& elements, ValueType type,
+                    void (*writeValue)(Reply& reply, const Element& element)) {
   const auto onlyCursor = parseScanOptions(call.args.subspan(2, 1), false);
-  if (!onlyCursor) return call.reply.error(onlyCursor.error());
-  const Elements* elements = call.findElements(call.args[1], type);
-  if (elements == nullptr) return;
   const bool isHashOf74 = type == ValueType::Hash && followsRedis74(call.request.version);
   const auto options =
-      elements->empty() ? onlyCursor : parseScanOptions(call.args.subspan(2), false, isHashOf74);
+      elements.empty() ? onlyCursor : parseScanOptions(call.args.subspan(2), false, isHashOf74);
   if (!options) return call.reply.error(options.error());
-  const ScanStep step = nextScanStep(*elements, *options);
-  auto found = matchingElements(call, *elements, step.range, options->pattern);
+  const ScanStep step = nextScanStep(elements, *options);
+  auto found = matchingElements(call, elements, step.range, options->pattern);
   if (!found) return;
   if (!options->hasValues) writeValue = nullptr;
   if (const Millis now = call.keys().now();
-      isHashOf74 && fields::countExpired(*elements, now) != 0) {
+      isHashOf74 && fields::countExpired(elements, now) != 0) {
     call.request.work += workPerLookup * found->size();
-    std::erase_if(*found, [&](Element it) {
-      return fields::deadlineOf(*elements, hashed::nameOf(it)) < now;
-    });
+    std::erase_if(
+        *found, [&](Element it) { return fields::deadlineOf(elements, hashed::nameOf(it)) < now; });
   }
   if (call.request.version.value >= 3 && found->size() <= maxScannedAtOnce)
     sortAsRedis(*found, type);
@@ -140,8 +143,21 @@ void scanElements(const ReadCall& call, ValueType type,
   call.reply.array(found->size() * (writeValue != nullptr ? 2 : 1));
   for (const Element& element : *found) {
     call.reply.bulk(hashed::nameOf(element));
-    if (writeValue != nullptr) writeValue(call.reply, element.value);
+    if (writeValue != nullptr) writeValue(call.reply, element);
   }
+}
+
+}  // namespace
+
+void scanElements(const ReadCall& call, ValueType type,
+                  void (*writeValue)(Reply& reply, const Element& element)) {
+  const auto onlyCursor = parseScanOptions(call.args.subspan(2, 1), false);
+  if (!onlyCursor) return call.reply.error(onlyCursor.error());
+  const Elements* found = call.findElements(call.args[1], type);
+  if (found == nullptr) return;
+  // Version 2 replies in the order of the hashes.
+  const bool unfolds = type == ValueType::SortedSet && call.request.version.value < 3;
+  scanElementsOf(call, unfolds ? sorted_set::unfolded(*found) : *found, type, writeValue);
 }
 
 std::uint64_t bytesOfElementScan(Args args, const Keyspace& keys) {

@@ -27,7 +27,7 @@ constexpr std::string_view patternTooCostly =
 // Runs HSCAN, SSCAN or ZSCAN, on the elements that have the form of keyspace/hashed.h. They must be
 // the first ones. `writeValue` adds a reply after each name, unless it is null.
 void scanElements(const ReadCall& call, ValueType type,
-                  void (*writeValue)(Reply& reply, std::string_view value));
+                  void (*writeValue)(Reply& reply, const Element& element));
 // For CommandSpec::visitedBytes of those three.
 std::uint64_t bytesOfElementScan(Args args, const Keyspace& keys);
 

@@ -21,8 +21,10 @@ std::uint64_t addMembers(const WriteCall& call, std::string_view key, Args membe
   std::uint64_t added = 0;
   call.keys().edit(key, ValueType::Set, [&](Elements& set) {
     for (const std::string_view member : members) {
-      const std::string element = hashed::keyOf(member);
-      if (!set.find(element) && set.put(element, {})) ++added;
+      const ElementPlace place = set.seek(hashed::keyOf(member));
+      if (place.value) continue;
+      set.insert(place.index, {hashed::keyOf(member)});
+      ++added;
     }
     return added > 0;
   });

@@ -5,6 +5,7 @@
 
 #include "redis/commands/collections.h"
 #include "redis/commands/groups.h"
+#include "redis/commands/intersections.h"
 #include "redis/keyspace/hashed.h"
 
 namespace raft::redis {
@@ -37,7 +38,8 @@ std::optional<Elements> unite(const ReadCall& call, Sets sets) {
   for (const Elements* set : std::span(sets).subspan(1)) {
     if (!call.request.spend(workOfLookingUp(*set), call.reply)) return std::nullopt;
     set->visit([&](Element member) {
-      if (!result.find(member.key)) result.put(member.key, {});
+      const ElementPlace place = result.seek(member.key);
+      if (!place.value) result.insert(place.index, member);
       return true;
     });
   }
@@ -116,6 +118,10 @@ void sintercard(const ReadCall& call) {
   const Args keys = call.args.subspan(2, static_cast<std::size_t>(keyCount));
   const auto limit = parseCardinalityLimit(call.args.subspan(2 + keys.size()));
   if (!limit) return call.reply.error(limit.error());
+  if (pricesByAnswer(call.request.version)) {
+    if (findSets(call, keys)) replyWithCommonCount(call, keys, *limit);
+    return;
+  }
   const std::optional<Elements> result = combine(call, keys, intersect);
   if (result)
     replyWithCount(call.reply, *limit == 0 ? result->size() : std::min(*limit, result->size()));
@@ -161,7 +167,7 @@ constexpr auto rows = std::to_array<CommandSpec>({
      .summary = "Counts what SINTER would return.",
      .syntax = "#set [LIMIT count]",
      .since = 2,
-     .visitedBytes = bytesOfEachKey},
+     .visitedBytes = bytesOfCommonCount},
     {.name = "sunionstore",
      .arity = -3,
      .flags = CommandSpec::Write | CommandSpec::DenyOom,

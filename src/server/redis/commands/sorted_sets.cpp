@@ -218,17 +218,17 @@ void zrank(const ReadCall& call) { replyWithRank(call, false); }
 void zrevrank(const ReadCall& call) { replyWithRank(call, true); }
 
 void zrandmember(const ReadCall& call) {
-  const auto writeScore = [](Reply& reply, std::string_view value) {
-    replyWithDouble(reply, sorted_set::scoreIn(value));
+  const auto writeScore = [](Reply& reply, const Element& member) {
+    replyWithDouble(reply, sorted_set::scoreIn(member));
   };
   replyWithRandomMembers(call, {ValueType::SortedSet, "withscores", writeScore});
 }
 
 // ZSCAN's scores are strings in RESP3 too.
 void zscan(const ReadCall& call) {
-  scanElements(call, ValueType::SortedSet, [](Reply& reply, std::string_view value) {
+  scanElements(call, ValueType::SortedSet, [](Reply& reply, const Element& member) {
     std::array<char, 40> buffer = {};
-    reply.bulk(formatNumber(sorted_set::scoreIn(value), buffer));
+    reply.bulk(formatNumber(sorted_set::scoreIn(member), buffer));
   });
 }
 

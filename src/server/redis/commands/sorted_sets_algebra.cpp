@@ -8,6 +8,7 @@
 
 #include "redis/commands/doubles.h"
 #include "redis/commands/groups.h"
+#include "redis/commands/intersections.h"
 #include "redis/commands/sorted_sets.h"
 #include "redis/keyspace/hashed.h"
 
@@ -19,10 +20,7 @@ enum class Operation : std::uint8_t { Union, Intersection, Difference };
 enum class Output : std::uint8_t { Reply, Store, Count };
 enum class Aggregate : std::uint8_t { Sum, Min, Max };
 
-// The first `size` elements of both types have the keys of hashed.h.
-struct Input {
-  const Elements* elements = nullptr;
-  std::uint64_t size = 0;
+struct Input : Members {
   double weight = 1;
 };
 
@@ -34,8 +32,11 @@ struct Combination {
   std::uint64_t limit = 0;  // counting stops here; 0: no limit
 };
 
-// Maps a member's key in the inputs to its score.
-using Scores = std::map<std::string_view, double>;
+// A member's name in the inputs, after its hash. A large input has its members in that order.
+using Name = std::pair<std::uint32_t, std::string_view>;
+using Scores = std::map<Name, double>;
+
+Name nameIn(const Element& element) { return {hashed::hashOf(element), hashed::nameOf(element)}; }
 
 Parsed<Aggregate> parseAggregate(std::string_view word) {
   if (equalsIgnoreCase(word, "sum")) return Aggregate::Sum;
@@ -104,9 +105,8 @@ std::optional<Combination> parseCombination(const ReadCall& call, Operation oper
   for (const std::string_view key : keys) {
     const Item* item = call.find(key);
     const bool isSet = item != nullptr && item->type() == ValueType::Set;
-    const Elements* set = isSet ? &item->elements() : call.findElements(key, ValueType::SortedSet);
-    if (set == nullptr) return std::nullopt;
-    inputs.push_back({set, isSet ? set->size() : sorted_set::sizeOf(*set)});
+    if (!isSet && call.findElements(key, ValueType::SortedSet) == nullptr) return std::nullopt;
+    inputs.push_back({Members::of(item)});
   }
   auto parsed = withOptions({operation, std::move(inputs)}, words.subspan(1 + keys.size()), output);
   if (!parsed) return refuse(parsed.error());
@@ -115,9 +115,9 @@ std::optional<Combination> parseCombination(const ReadCall& call, Operation oper
 
 double zeroIfNan(double score) { return std::isnan(score) ? 0 : score; }
 
-double weightedScore(const Input& input, std::string_view value) {
+double weightedScore(const Input& input, double score) {
   // Some processors would fuse this with the sum that follows, and round differently.
-  const volatile double product = input.weight * (value.empty() ? 1 : sorted_set::scoreIn(value));
+  const volatile double product = input.weight * score;
   return product;
 }
 
@@ -128,8 +128,9 @@ double aggregateScores(Aggregate aggregate, double soFar, double next) {
 
 void addMembers(Scores& scores, const Input& input, Aggregate aggregate) {
   input.elements->visit(0, input.size, [&](Element element) {
-    const double score = zeroIfNan(weightedScore(input, element.value));
-    const auto [place, isNew] = scores.try_emplace(element.key, score);
+    const double score =
+        zeroIfNan(weightedScore(input, input.isSorted ? sorted_set::scoreIn(element) : 1));
+    const auto [place, isNew] = scores.try_emplace(nameIn(element), score);
     if (!isNew) place->second = aggregateScores(aggregate, place->second, score);
     return true;
   });
@@ -137,7 +138,7 @@ void addMembers(Scores& scores, const Input& input, Aggregate aggregate) {
 
 void keepCommon(Scores& scores, const Input& input, Aggregate aggregate) {
   for (auto place = scores.begin(); place != scores.end();) {
-    const std::optional<std::string_view> value = input.elements->find(place->first);
+    const std::optional<double> value = input.scoreOf(place->first.second);
     if (value) {
       place->second = aggregateScores(aggregate, place->second, weightedScore(input, *value));
     }
@@ -148,11 +149,11 @@ void keepCommon(Scores& scores, const Input& input, Aggregate aggregate) {
 // Iterates over the smaller of the two sets.
 void removeCommon(Scores& scores, const Input& input) {
   if (scores.size() <= input.size) {
-    std::erase_if(scores, [&](const auto& one) { return input.elements->find(one.first); });
+    std::erase_if(scores, [&](const auto& one) { return input.scoreOf(one.first.second); });
     return;
   }
   input.elements->visit(0, input.size, [&](Element element) {
-    scores.erase(element.key);
+    scores.erase(nameIn(element));
     return true;
   });
 }
@@ -165,7 +166,9 @@ std::optional<Scores> combineInputs(const ReadCall& call, Combination& combinati
   if (operation != Operation::Difference) std::ranges::stable_sort(inputs, {}, &Input::size);
   // sortedEntries() charges for the lookups of the first input.
   if (!call.request.allows(workPerLookup * inputs[0].size, call.reply)) return std::nullopt;
-  if (!call.request.spend(workOfVisiting(*inputs[0].elements), call.reply)) return std::nullopt;
+  const std::uint64_t elements = inputs[0].size * (inputs[0].isSorted ? 2 : 1);
+  if (!call.request.spend((workPerVisit * elements) + inputs[0].elements->bytes(), call.reply))
+    return std::nullopt;
   Scores scores;
   addMembers(scores, inputs[0], aggregate);
   for (const Input& input : std::span(inputs).subspan(1)) {
@@ -187,7 +190,7 @@ std::vector<Entry> sortedEntries(const Scores& scores, RequestState& request) {
   request.work += workPerLookup * scores.size();
   std::vector<Entry> entries;
   entries.reserve(scores.size());
-  for (const auto& [key, score] : scores) entries.push_back({score, hashed::nameOf({key})});
+  for (const auto& [name, score] : scores) entries.push_back({score, name.second});
   std::sort(entries.begin(), entries.end());
   return entries;
 }
@@ -216,6 +219,10 @@ void storeCombined(const WriteCall& call) {
 void zintercard(const ReadCall& call) {
   auto combination = parseCombination(call, Operation::Intersection, Output::Count);
   if (!combination) return;
+  if (pricesByAnswer(call.request.version)) {
+    const Args keys = call.args.subspan(2, combination->inputs.size());
+    return replyWithCommonCount(call, keys, combination->limit);
+  }
   const std::optional<Scores> scores = combineInputs(call, *combination);
   if (!scores) return;
   const std::uint64_t count = scores->size();
@@ -264,7 +271,7 @@ constexpr auto algebraRows = std::to_array<CommandSpec>({
      .summary = "Counts what ZINTER would return.",
      .syntax = "#(zset|set) [LIMIT count]",
      .since = 2,
-     .visitedBytes = bytesOfEachKey},
+     .visitedBytes = bytesOfCommonCount},
     {.name = "zunionstore",
      .arity = -4,
      .flags = CommandSpec::Write | CommandSpec::DenyOom | CommandSpec::MovableKeys,

@@ -137,7 +137,8 @@ struct Selection {
 std::optional<Selection> selectRange(const ReadCall& call, const RangeQuery& query) {
   const Item* item = call.find(query.key);
   const Elements& set = sortedSetOrNone(item);
-  const std::uint64_t searchSteps = query.by == By::Lex ? std::bit_width(set.size()) : 0;
+  const std::uint64_t searchSteps =
+      query.by == By::Lex ? std::bit_width(2 * sorted_set::sizeOf(set)) : 0;
   if (!spendOnVisits(call, 2 * searchSteps)) return std::nullopt;
   const auto ranks = ranksOf(set, query);
   if (ranks && (item == nullptr || !set.empty())) return Selection{set, *ranks};

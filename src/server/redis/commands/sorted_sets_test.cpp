@@ -278,7 +278,7 @@ bool loadsAsSortedSet(const std::map<std::string, std::string>& pairs) {
 }
 
 TEST(SortedSetSnapshot, LoadsOnlyTheStoredFormat) {
-  const std::string name = hashed::keyOf("m");
+  const std::string name = hashed::keyOf("m").bytes();
   // The eight bytes of a score of which only the highest two are not zero.
   const auto value = [](std::string_view high) { return std::string(6, '\0').append(high); };
   const auto order = [](std::string_view high, const char* member = "m") {
@@ -291,7 +291,7 @@ TEST(SortedSetSnapshot, LoadsOnlyTheStoredFormat) {
   EXPECT_FALSE(loadsAsSortedSet({{name, one}, {order("\xbf\xf0"), "value"}}));
   EXPECT_FALSE(loadsAsSortedSet({{name, one}, {order("\xbf\xf0", "other"), ""}}));
   EXPECT_FALSE(loadsAsSortedSet({{name, one}, {order("\xbf\xf1"), ""}}));
-  EXPECT_FALSE(loadsAsSortedSet({{name, one}, {hashed::keyOf("other"), one}}));
+  EXPECT_FALSE(loadsAsSortedSet({{name, one}, {hashed::keyOf("other").bytes(), one}}));
   EXPECT_FALSE(loadsAsSortedSet({{name, "short"}, {order("\xbf\xf0"), ""}}));
   EXPECT_FALSE(loadsAsSortedSet({{"hashm", one}, {order("\xbf\xf0"), ""}}));
   EXPECT_FALSE(loadsAsSortedSet({{name, value("\xf8\x7f")}, {order("\xff\xf8"), ""}})) << "NaN";

@@ -45,13 +45,14 @@ TEST_F(DamagedStreams, OnlyEntriesAndEmptyGroupsMayBeMissing) {
   for (std::uint64_t position = 0; position < whole.size(); ++position) {
     Elements stream = whole;
     stream.erase(position);
-    EXPECT_EQ(loads(stream), position < 2 || whole.at(position).key == "\2g2") << position;
+    EXPECT_EQ(loads(stream), position < 2 || whole.at(position).key.text == "\2g2") << position;
   }
 }
 
 TEST_F(DamagedStreams, AValueOfAnotherSizeIsRefused) {
   for (std::uint64_t position = 0; position < whole.size(); ++position) {
-    const auto [key, value] = whole.at(position);
+    const auto [stored, value] = whole.at(position);
+    const std::string_view key = stored.text;
     EXPECT_FALSE(loadsWith(position, {key, std::string(value) + 'x'})) << position;
     for (std::size_t size = 0; size < value.size(); ++size) {
       EXPECT_FALSE(loadsWith(position, {key, value.substr(0, size)})) << position;
@@ -62,7 +63,8 @@ TEST_F(DamagedStreams, AValueOfAnotherSizeIsRefused) {
 TEST_F(DamagedStreams, CommandsWorkOnEachChangeThatLoads) {
   int accepted = 0;
   for (std::uint64_t position = 0; position < whole.size(); ++position) {
-    const auto [key, value] = whole.at(position);
+    const auto [stored, value] = whole.at(position);
+    const std::string_view key = stored.text;
     for (std::size_t i = 0; i < key.size() + value.size(); ++i) {
       if (i < key.size()) loadsWith(position, {key.substr(0, i), value});
       for (const int bit : {0x01, 0x80}) {

@@ -1,20 +1,12 @@
 #include <algorithm>
-#include <bit>
 #include <utility>
 
-#include "raft/little_endian.h"
 #include "redis/keyspace/element_node.h"
 
 namespace raft::redis {
 namespace {
 
-std::uint64_t prefixOfKey(std::string_view key) {
-  std::array<char, 8> bytes = {};
-  key.copy(bytes.data(), bytes.size());
-  return std::byteswap(loadLittleEndian({bytes.data(), bytes.size()}));
-}
-
-std::string_view firstKeyBelow(const ElementNodePointer& node) {
+ElementKey firstKeyBelow(const ElementNodePointer& node) {
   if (!node->isLeaf) return firstKeyBelow(ElementBranch::of(node).slots[0].child);
   std::string_view packed = ElementLeaf::of(node).from(0);
   return ElementLeaf::take(packed).key;
@@ -39,7 +31,6 @@ ElementBranch& ElementBranch::makeUnique(ElementNodePointer& branch) {
     // The copy must not read `references`, which another thread may change.
     ElementNodePointer twin(new ElementBranch);
     twin->totals = branch->totals;
-    of(twin).size = of(branch).size;
     of(twin).slots = of(branch).slots;
     branch = std::move(twin);
   }
@@ -48,18 +39,18 @@ ElementBranch& ElementBranch::makeUnique(ElementNodePointer& branch) {
 
 std::uint32_t ElementBranch::slotAt(std::uint64_t& index) const {
   std::uint32_t slot = 0;
-  for (; slot + 1 < size && index >= slots[slot].count; ++slot) index -= slots[slot].count;
+  for (; slot + 1 < size() && index >= slots[slot].count; ++slot) index -= slots[slot].count;
   return slot;
 }
 
-std::uint32_t ElementBranch::slotFor(std::string_view key) const {
-  const std::uint64_t prefix = prefixOfKey(key);
+std::uint32_t ElementBranch::slotFor(const ElementKey& key, std::uint64_t prefix) const {
   const auto beginsByKey = [&](const Slot& slot) {
-    return slot.prefix != prefix ? slot.prefix < prefix : firstKeyBelow(slot.child) <= key;
+    return slot.prefix != prefix ? slot.prefix < prefix
+                                 : std::is_lteq(firstKeyBelow(slot.child).compareTie(key));
   };
   const auto* second = slots.data() + 1;
-  return static_cast<std::uint32_t>(std::partition_point(second, slots.data() + size, beginsByKey) -
-                                    second);
+  return static_cast<std::uint32_t>(
+      std::partition_point(second, slots.data() + size(), beginsByKey) - second);
 }
 
 void ElementBranch::insert(std::uint64_t index, Element element, const ElementTotals& added) {
@@ -112,7 +103,7 @@ ElementTotals ElementBranch::erase(std::uint64_t first, std::uint64_t count) {
 
 void ElementBranch::splitIfFull(std::uint32_t slot) {
   ElementBranch& child = of(slots[slot].child);
-  if (child.size < width) return;
+  if (child.size() < width) return;
   ElementNodePointer upper(new ElementBranch);
   child.moveTail(width / 2, of(upper));
   refresh(slot);
@@ -121,44 +112,40 @@ void ElementBranch::splitIfFull(std::uint32_t slot) {
 
 // This function and the next two leave `totals` to the caller.
 void ElementBranch::insertSlot(std::uint32_t slot, ElementNodePointer child) {
-  std::move_backward(slots.begin() + slot, slots.begin() + size, slots.begin() + size + 1);
-  slots[slot].child = std::move(child);
-  ++size;
+  if (slots.size() == slots.capacity()) slots.reserve(slots.size() + 3);  // doubling wastes more
+  slots.insert(slots.begin() + slot, {.child = std::move(child)});
   refresh(slot);
 }
 
-void ElementBranch::removeSlot(std::uint32_t slot) {
-  std::move(slots.begin() + slot + 1, slots.begin() + size, slots.begin() + slot);
-  slots[--size] = {};
-}
+void ElementBranch::removeSlot(std::uint32_t slot) { slots.erase(slots.begin() + slot); }
 
 void ElementBranch::refresh(std::uint32_t slot) {
   const ElementNodePointer& child = slots[slot].child;
   slots[slot].count = child->totals.count;
-  slots[slot].prefix =
-      child->isLeaf ? prefixOfKey(firstKeyBelow(child)) : of(child).slots[0].prefix;
+  slots[slot].prefix = child->isLeaf ? firstKeyBelow(child).prefix() : of(child).slots[0].prefix;
 }
 
 // Moves the slots from `first` on to the end of another branch.
 void ElementBranch::moveTail(std::uint32_t first, ElementBranch& target) {
-  for (std::uint32_t slot = first; slot < size; ++slot) {
+  target.slots.reserve(target.size() + size() - first);
+  for (std::uint32_t slot = first; slot < size(); ++slot) {
     totals.subtract(slots[slot].child->totals);
     target.totals.add(slots[slot].child->totals);
-    target.slots[target.size++] = std::move(slots[slot]);
+    target.slots.push_back(std::move(slots[slot]));
   }
-  size = first;
+  slots.resize(first);
 }
 
 void ElementBranch::mergeIfSparse(std::uint32_t slot) {
-  if (slot >= size) return;
+  if (slot >= size()) return;
   const ElementNodePointer& child = slots[slot].child;
-  if (child->isLeaf ? ElementLeaf::of(child).isSparse() : of(child).size < width / 4) {
+  if (child->isLeaf ? ElementLeaf::of(child).isSparse() : of(child).size() < width / 4) {
     mergeWithNeighbours(slot);
   }
 }
 
 void ElementBranch::mergeWithNeighbours(std::uint32_t slot) {
-  if (slot + 1 < size) mergeWithNext(slot);
+  if (slot + 1 < size()) mergeWithNext(slot);
   if (slot > 0) mergeWithNext(slot - 1);
 }
 
@@ -170,7 +157,7 @@ void ElementBranch::mergeWithNext(std::uint32_t slot) {
     if (!ElementLeaf::of(lower).hasRoomFor(ElementLeaf::of(upper))) return;
     ElementLeaf::append(lower, ElementLeaf::of(upper));
   } else {
-    if (of(lower).size + of(upper).size >= width) return;
+    if (of(lower).size() + of(upper).size() >= width) return;
     makeUnique(upper).moveTail(0, makeUnique(lower));
   }
   removeSlot(slot + 1);

@@ -1,17 +1,19 @@
 // The nodes of the tree in elements.h. Only that class uses them.
 #pragma once
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string_view>
+#include <vector>
 
+#include "redis/keyspace/element_key.h"
 #include "redis/keyspace/intrusive_pointer.h"
 
 namespace raft::redis {
 
-// Each type says what the two parts hold. Together they have less than 4 GiB.
+// Each type says what the two parts hold. Together they have less than 4 GiB. A key with a score
+// has no value.
 struct Element {
-  std::string_view key = {};
+  ElementKey key = {};
   std::string_view value = {};
 };
 
@@ -42,14 +44,20 @@ struct ElementNode {
 };
 using ElementNodePointer = IntrusivePointer<ElementNode>;
 
-// A leaf's elements follow the object. Each is the two sizes, as LEB128, and then the two parts. An
-// element of more than maxBytes has a leaf to itself, so no change of another one copies it.
+// A leaf's elements follow the object. Each is a number in LEB128: the size of its key's text, two
+// bits for the head, and one for whether the size of a value follows, also in LEB128. Then come the
+// text and the value. The value of a key with a score is that score, without its last zero bytes.
+// An element of more than maxBytes has a leaf to itself, so no change of another one copies it.
 //
 // The static functions copy on write: they replace a leaf that is shared or has the wrong capacity.
 class ElementLeaf : public ElementNode {
  public:
-  static constexpr std::uint64_t maxCount = 64;
+  static constexpr std::uint64_t maxCount = 128;
   static constexpr std::uint64_t maxBytes = 2048;
+  // Only tiny elements fill a leaf beyond half of maxCount, since a search goes through them all.
+  static constexpr bool holds(std::uint64_t count, std::uint64_t bytes) {
+    return count <= maxCount && bytes <= (count <= maxCount / 2 ? maxBytes : maxBytes / 2);
+  }
 
   static ElementLeaf& of(const ElementNodePointer& node) {
     return static_cast<ElementLeaf&>(*node);
@@ -66,12 +74,13 @@ class ElementLeaf : public ElementNode {
 
   bool hasRoomFor(Element element) const;
   bool hasRoomFor(const ElementLeaf& other) const;
-  bool isSparse() const { return totals.count < maxCount / 4 && used_ < maxBytes / 4; }
+  bool isSparse() const { return totals.count < maxCount / 8 && used_ < maxBytes / 4; }
   // The packed elements from this one on.
   std::string_view from(std::uint64_t index) const;
   // Removes the first of some packed elements, and returns it.
   static Element take(std::string_view& packed);
-  ElementPlace seek(std::string_view key) const;
+  // `prefix` is that of the key.
+  ElementPlace seek(const ElementKey& key, std::uint64_t prefix) const;
 
  private:
   static ElementNodePointer allocate(std::uint64_t capacity);
@@ -90,7 +99,7 @@ struct ElementBranch : ElementNode {
 
   struct Slot {
     std::uint64_t count = 0;   // the child's
-    std::uint64_t prefix = 0;  // the first 8 bytes of its first key, which decide most comparisons
+    std::uint64_t prefix = 0;  // that of its first key
     ElementNodePointer child = {};
   };
 
@@ -106,15 +115,16 @@ struct ElementBranch : ElementNode {
   // branch is the end of its last slot.
   std::uint32_t slotAt(std::uint64_t& index) const;
   // The last slot that begins at or before this key, or the first.
-  std::uint32_t slotFor(std::string_view key) const;
+  std::uint32_t slotFor(const ElementKey& key, std::uint64_t prefix) const;
 
   // These two are like those of a leaf. They may leave the branch full or sparse, for its parent.
   void insert(std::uint64_t index, Element element, const ElementTotals& added);
   ElementTotals erase(std::uint64_t first, std::uint64_t count);
   void splitIfFull(std::uint32_t slot);
 
-  std::uint32_t size = 0;
-  std::array<Slot, width + 1> slots = {};  // an insert may add two leaves
+  std::uint32_t size() const { return static_cast<std::uint32_t>(slots.size()); }
+
+  std::vector<Slot> slots = {};
 
  private:
   void insertBeside(std::uint32_t slot, std::uint64_t index, ElementNodePointer leaf);

@@ -64,7 +64,7 @@ void Elements::insert(std::uint64_t index, Element element) {
     root_ = ElementBranch::above(std::move(root_));
   }
   ElementBranch::makeUnique(root_).insert(index, element, added);
-  if (ElementBranch::of(root_).size >= ElementBranch::width) {
+  if (ElementBranch::of(root_).size() >= ElementBranch::width) {
     root_ = ElementBranch::above(std::move(root_));
     ElementBranch::of(root_).splitIfFull(0);
   }
@@ -84,7 +84,7 @@ void Elements::erase(std::uint64_t first, std::uint64_t count) {
     ElementLeaf::erase(root_, first, count);
   } else {
     ElementBranch::makeUnique(root_).erase(first, count);
-    while (!root_->isLeaf && ElementBranch::of(root_).size == 1) {
+    while (!root_->isLeaf && ElementBranch::of(root_).size() == 1) {
       root_ = ElementBranch::of(root_).slots[0].child;
     }
   }
@@ -104,39 +104,45 @@ bool Elements::visit(std::uint64_t begin, std::uint64_t end, const Visitor& visi
 bool Elements::visitBackward(std::uint64_t begin, std::uint64_t end, const Visitor& visitor) const {
   RAFT_ASSERT(end <= size(), "The elements exist.");
   const auto visitLeaf = [&](const ElementLeaf& leaf, std::uint64_t first, std::uint64_t stop) {
-    std::array<Element, ElementLeaf::maxCount> unpacked;
+    std::array<const char*, ElementLeaf::maxCount> places;
     std::string_view packed = leaf.from(first);
-    for (std::uint64_t i = first; i < stop; ++i) unpacked[i] = ElementLeaf::take(packed);
+    const char* const last = packed.end();
+    for (std::uint64_t i = first; i < stop; ++i) {
+      places[i] = packed.begin();
+      ElementLeaf::take(packed);
+    }
     while (stop > first) {
-      if (!visitor(unpacked[--stop])) return false;
+      packed = {places[--stop], last};
+      if (!visitor(ElementLeaf::take(packed))) return false;
     }
     return true;
   };
   return begin >= end || visitLeaves<true>(root_, begin, end, visitLeaf);
 }
 
-ElementPlace Elements::seek(std::string_view key) const {
+ElementPlace Elements::seek(const ElementKey& key) const {
   if (!root_) return {};
+  const std::uint64_t prefix = key.prefix();
   std::uint64_t below = 0;
   const ElementNodePointer* node = &root_;
   while (!(*node)->isLeaf) {
     const ElementBranch& branch = ElementBranch::of(*node);
-    const std::uint32_t slot = branch.slotFor(key);
+    const std::uint32_t slot = branch.slotFor(key, prefix);
     for (std::uint32_t i = 0; i < slot; ++i) below += branch.slots[i].count;
     node = &branch.slots[slot].child;
   }
-  ElementPlace place = ElementLeaf::of(*node).seek(key);
+  ElementPlace place = ElementLeaf::of(*node).seek(key, prefix);
   place.index += below;
   return place;
 }
 
-bool Elements::put(std::string_view key, std::string_view value) {
+bool Elements::put(const ElementKey& key, std::string_view value) {
   const ElementPlace place = seek(key);
   place.value ? replace(place.index, {key, value}) : insert(place.index, {key, value});
   return !place.value;
 }
 
-bool Elements::remove(std::string_view key) {
+bool Elements::remove(const ElementKey& key) {
   const ElementPlace place = seek(key);
   if (place.value) erase(place.index);
   return place.value.has_value();
@@ -149,7 +155,7 @@ std::uint64_t Elements::freeSome(std::vector<Elements>& sequences) {
     if (!root || root.isShared()) break;
     if (root->isLeaf) return root->totals.bytes;
     ElementBranch& branch = ElementBranch::of(root);
-    for (std::uint32_t slot = 0; slot < branch.size; ++slot) {
+    for (std::uint32_t slot = 0; slot < branch.size(); ++slot) {
       sequences.emplace_back().root_ = std::move(branch.slots[slot].child);
     }
   }

@@ -19,7 +19,7 @@ namespace raft::redis {
 class Elements {
  public:
   // Returns false to stop the iteration.
-  using Visitor = std::function<bool(Element)>;
+  using Visitor = std::function<bool(const Element&)>;
 
   bool empty() const { return !root_; }
   std::uint64_t size() const { return root_ ? root_->totals.count : 0; }
@@ -41,13 +41,14 @@ class Elements {
   bool visit(const Visitor& visitor) const { return visit(0, size(), visitor); }
 
   // By key. These require that the keys ascend strictly, as unsigned bytes, and they keep that.
-  std::uint64_t countBelow(std::string_view key) const { return seek(key).index; }
+  ElementPlace seek(const ElementKey& key) const;
+  std::uint64_t countBelow(const ElementKey& key) const { return seek(key).index; }
   // Returns the value.
-  std::optional<std::string_view> find(std::string_view key) const { return seek(key).value; }
+  std::optional<std::string_view> find(const ElementKey& key) const { return seek(key).value; }
   // Returns whether the key is new.
-  bool put(std::string_view key, std::string_view value);
+  bool put(const ElementKey& key, std::string_view value);
   // Returns whether the key was there.
-  bool remove(std::string_view key);
+  bool remove(const ElementKey& key);
 
   // Whether its destructor may take long.
   bool isLarge() const { return root_ && !root_->isLeaf; }
@@ -56,8 +57,6 @@ class Elements {
   static std::uint64_t freeSome(std::vector<Elements>& sequences);
 
  private:
-  ElementPlace seek(std::string_view key) const;
-
   ElementNodePointer root_ = {};  // null if there is no element
 };
 

@@ -22,7 +22,7 @@ Model contentsOf(const Elements& elements, std::uint64_t begin, std::uint64_t en
                  bool isBackward) {
   Model found;
   const auto add = [&](Element element) {
-    found.emplace_back(element.key, element.value);
+    found.emplace_back(element.key.bytes(), element.value);
     return true;
   };
   isBackward ? elements.visitBackward(begin, end, add) : elements.visit(begin, end, add);
@@ -155,7 +155,7 @@ TEST(Elements, AreFreedLeafByLeafAndLeaveACopyWhole) {
 
   garbage = {std::exchange(copy, {})};
   for (steps = 0; !garbage.empty(); ++steps) Elements::freeSome(garbage);
-  EXPECT_GE(steps, 10'000 / 64);
+  EXPECT_GE(steps, 10'000 / ElementLeaf::maxCount);
 }
 
 TEST(Elements, AnotherThreadMayReadAndDestroyACopy) {

@@ -3,20 +3,10 @@
 #include <bit>
 
 #include "raft/little_endian.h"
-#include "redis/keyspace/item.h"
 
 namespace raft::redis::hashed {
-namespace {
 
 constexpr std::size_t hashBytes = 4;
-
-std::uint32_t hashOfName(std::string_view name) {
-  return static_cast<std::uint32_t>(xxh3(name, 0) >> 33);
-}
-
-}  // namespace
-
-std::string keyOf(std::string_view name) { return lowestKey(hashOfName(name)).append(name); }
 
 std::string lowestKey(std::uint32_t hash) {
   std::string key;
@@ -24,14 +14,11 @@ std::string lowestKey(std::uint32_t hash) {
   return key;
 }
 
-std::string_view nameOf(Element element) { return element.key.substr(hashBytes); }
-
-std::uint32_t hashOf(Element element) {
-  return std::byteswap(static_cast<std::uint32_t>(loadLittleEndian<hashBytes>(element.key)));
-}
-
-bool hasValidKey(Element element) {
-  return element.key.size() >= hashBytes && hashOf(element) == hashOfName(nameOf(element));
+ElementKey parseKey(std::string_view bytes) {
+  if (bytes.size() < hashBytes) return bytes;
+  const std::string_view name = bytes.substr(hashBytes);
+  return loadLittleEndian<hashBytes>(bytes) == std::byteswap(hashOfName(name)) ? keyOf(name)
+                                                                               : bytes;
 }
 
 }  // namespace raft::redis::hashed

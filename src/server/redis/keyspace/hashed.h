@@ -14,13 +14,17 @@ namespace raft::redis::hashed {
 
 constexpr std::uint32_t maxHash = 0x7FFF'FFFF;
 
-std::string keyOf(std::string_view name);
+// The key points into the name.
+inline ElementKey keyOf(std::string_view name) { return {ElementKey::Head::Hash, name}; }
 // The lowest key with this hash.
 std::string lowestKey(std::uint32_t hash);
-std::string_view nameOf(Element element);
-std::uint32_t hashOf(Element element);
+inline std::string_view nameOf(const Element& element) { return element.key.text; }
+inline std::uint32_t hashOf(const Element& element) { return hashOfName(nameOf(element)); }
 
-// For the elements of a snapshot: whether the key is keyOf() some name.
-bool hasValidKey(Element element);
+// For the elements of a snapshot: keyOf() some name if it has these bytes, or else the bytes.
+ElementKey parseKey(std::string_view bytes);
+inline bool hasValidKey(const Element& element) {
+  return element.key.head == ElementKey::Head::Hash;
+}
 
 }  // namespace raft::redis::hashed

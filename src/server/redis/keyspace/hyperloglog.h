@@ -8,6 +8,7 @@
 #pragma once
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -23,6 +24,12 @@ class HyperLogLog {
   static bool isDense(std::string_view value);
   // Adds to a value that isDense(), without decoding it. The result is empty if nothing changes.
   static std::string addToDense(std::string_view dense, std::span<const std::string_view> elements);
+  // The same for a sparse one, or for none. Returns nothing if the value is corrupt, or if the
+  // result is not sparse.
+  static std::optional<std::string> addToSparse(std::optional<std::string_view> sparse,
+                                                std::span<const std::string_view> elements);
+  // As count() after merge() of just this value. Returns nothing if its runs are corrupt.
+  static std::optional<std::uint64_t> countOf(std::string_view value);
 
   // Adds all elements of a value that hasValidHeader(). Returns false if its runs are corrupt.
   bool merge(std::string_view value);
@@ -35,9 +42,6 @@ class HyperLogLog {
   std::string encode() const;
 
  private:
-  bool mergeRuns(std::string_view runs);
-  bool appendRuns(std::string& out) const;
-
   std::array<std::uint8_t, registerCount> registers_ = {};
 };
 

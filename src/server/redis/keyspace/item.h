@@ -1,9 +1,11 @@
-// A key with its value. A string shares one allocation with its key.
+// A key with its value. A short string shares one allocation with its key.
 #pragma once
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <string_view>
 
+#include "raft/hint.h"
 #include "redis/keyspace/elements.h"
 #include "redis/keyspace/intrusive_pointer.h"
 
@@ -31,6 +33,8 @@ class Item {
   // The key and the value each have at most maxItemBytes.
   static ItemPointer make(std::string_view key, std::string_view value);
   static ItemPointer make(std::string_view key, ValueType type, Elements elements);
+  // The value under another key, without metadata. The time does not grow with the value.
+  static ItemPointer make(std::string_view key, const Item& item);
   // These five copy on write: they replace the item with a copy if it is shared or too small.
   static void setMetadata(ItemPointer& item, Millis deadline, std::uint64_t revision);
   // Requires a string. `value` may point into it. Afterwards the item needs new metadata.
@@ -52,7 +56,11 @@ class Item {
   std::string_view key() const { return {text(), keySize_}; }
   ValueType type() const { return static_cast<ValueType>(type_); }
   // The value is empty unless the type is String.
-  std::string_view value() const { return {text() + keySize_, valueSize_}; }
+  std::string_view value() const { return {const_cast<Item*>(this)->valuePlace(), valueSize_}; }
+  // A long string keeps one number that follows from its bytes, until they change. Any thread may
+  // use these two, and no result may depend on whether the number is kept.
+  std::optional<std::uint64_t> memo() const;
+  void setMemo(std::uint64_t number) const;
   // Requires another type.
   const Elements& elements() const { return *const_cast<Item*>(this)->elementsPlace(); }
   // The memory usage, by a formula that is the same on all members.
@@ -76,17 +84,38 @@ class Item {
  private:
   friend ItemPointer;
 
+  // The bytes of a long string follow this object. Several items may share them.
+  struct LongString {
+    static constexpr std::uint64_t noMemo = UINT64_MAX;
+    static void destroy(LongString* string) { ::operator delete(string); }
+
+    ReferenceCount references = {};
+    Hint<std::uint64_t> memo{noMemo};
+  };
+  using LongStringPointer = IntrusivePointer<LongString>;
+  static constexpr std::uint64_t maxShortBytes = 256;
+
   Item() = default;
+  static ItemPointer allocateWithPointer(std::string_view key);
   static ItemPointer allocate(std::string_view key, std::string_view value, std::uint64_t capacity);
-  static ItemPointer copyOf(const Item& item, std::uint64_t capacity);
+  static void replace(ItemPointer& item, ItemPointer copy);
   static void destroy(Item* item);
-  static void makeUnique(ItemPointer& item, std::uint64_t valueSize);
+  static void makeUnique(ItemPointer& item);
+  static char* editValue(ItemPointer& item, std::uint64_t valueSize);
   static std::uint64_t hashOfBlocks(std::string_view value, std::uint64_t begin, std::uint64_t end);
-  Elements* elementsPlace();
+  bool isLong() const { return capacity_ > maxShortBytes; }
+  char* pointerPlace() { return text() + keySize_ + ((0 - keySize_) % alignof(void*)); }
+  Elements* elementsPlace() { return reinterpret_cast<Elements*>(pointerPlace()); }
+  LongStringPointer& longString() const {
+    return *reinterpret_cast<LongStringPointer*>(const_cast<Item*>(this)->pointerPlace());
+  }
+  char* valuePlace() {
+    return isLong() ? reinterpret_cast<char*>(longString().get() + 1) : text() + keySize_;
+  }
   Millis endWithFields() const;
   Millis nextWithFields(Millis time) const;
 
-  // The key follows the object, and then the string or the Elements.
+  // The key follows the object, and then a short string, the pointer to a long one, or Elements.
   const char* text() const { return reinterpret_cast<const char*>(this + 1); }
   char* text() { return reinterpret_cast<char*>(this + 1); }
 

@@ -120,10 +120,7 @@ void Keyspace::copy(std::string_view key, const Item& item) {
   if (item.type() != ValueType::String) freeGarbageFor(item.bytes());
   const ItemTree::SortKey sortKey = sortKeyOf(key);
   noteNewItem(sortKey, true);  // as in Redis, also in the place of another
-  put(sortKey,
-      item.type() == ValueType::String ? Item::make(key, item.value())
-                                       : Item::make(key, item.type(), item.elements()),
-      item.deadline());
+  put(sortKey, Item::make(key, item), item.deadline());
 }
 
 Keyspace::Edit Keyspace::beginEdit(std::string_view key, ValueType type) {

@@ -99,7 +99,7 @@ class Keyspace {
   void set(std::string_view key, std::string_view value, Millis deadline = never);
   // Replaces the key's value, whatever its type. Without elements, it deletes the key.
   void set(std::string_view key, ValueType type, Elements elements, Millis deadline = never);
-  // Gives the key the item's value and deadline. Only a string takes time to copy.
+  // Gives the key the item's value and deadline. They share the value until one changes.
   void copy(std::string_view key, const Item& item);
   // Calls `change(Elements&)`, which must not use the keyspace. It returns whether WATCH sees
   // a change. Requires that the key is missing or has this type. A missing key has no

@@ -28,7 +28,7 @@ std::optional<Receipt> Receipt::parse(std::string_view bytes) {
 }
 
 Receipt ParkedPops::at(std::uint64_t index) const {
-  return Receipt::parse(pops_.at(index).key).value_or(Receipt());
+  return Receipt::parse(pops_.at(index).key.text).value_or(Receipt());
 }
 
 std::uint64_t ParkedPops::endOf(const Owner& owner) const {
@@ -40,7 +40,7 @@ void ParkedPops::save(SnapshotSink& sink) const {
   appendLittleEndian(head, size());
   sink.write(head);
   pops_.visit([&](Element pop) {
-    head = pop.key;
+    head = pop.key.text;
     appendLittleEndian(head, pop.value.size());
     sink.write(head);
     sink.write(pop.value);

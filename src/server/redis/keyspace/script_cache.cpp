@@ -9,6 +9,7 @@
 
 #include <openssl/sha.h>
 
+#include "raft/hint.h"
 #include "raft/little_endian.h"
 #include "raft/random.h"
 #include "redis/limits.h"
@@ -19,6 +20,7 @@ namespace raft::redis {
 struct ScriptCache::Script {
   std::string sha;
   std::string text;
+  Hint<bool> needsLog{false};
 };
 
 // A digital search tree: each level branches on the next digit of the SHA-1. Copies of the cache
@@ -133,7 +135,7 @@ std::shared_ptr<const ScriptCache::Script> ScriptCache::remove(const std::string
 }
 
 void ScriptCache::add(std::string_view text) {
-  insert(std::make_shared<Script>(Script{sha1Hex(text), std::string(text)}), 0);
+  insert(std::make_shared<Script>(sha1Hex(text), std::string(text)), 0);
 }
 
 void ScriptCache::use(const std::string& sha, std::string_view text, Pool pool,
@@ -144,8 +146,7 @@ void ScriptCache::use(const std::string& sha, std::string_view text, Pool pool,
   if (!stays || clock_ == 0) ++clock_;
   const std::uint64_t rank = firstRankOf(pool) + clock_;
   if (stays && node->rank == rank) return;
-  insert(node != nullptr ? remove(sha) : std::make_shared<Script>(Script{sha, std::string(text)}),
-         rank);
+  insert(node != nullptr ? remove(sha) : std::make_shared<Script>(sha, std::string(text)), rank);
   if (stays) return;
   if (!keepsScriptsWhileRoom(version)) {
     trim(pool);
@@ -153,6 +154,17 @@ void ScriptCache::use(const std::string& sha, std::string_view text, Pool pool,
   } else if (pool != Pool::Loaded) {
     shrink(pool, maxScriptPoolBytes);
   }
+}
+
+bool ScriptCache::mayBeRead(std::string_view sha, Pool pool) const {
+  const Node* node = findNode(sha);
+  return node != nullptr && !node->script->needsLog.get() && clock_ != 0 &&
+         node->rank / ranksPerPool <= std::to_underlying(pool) &&
+         node->rank % ranksPerPool == clock_;
+}
+
+void ScriptCache::noteNeedsLog(std::string_view sha) const {
+  if (const Node* node = findNode(sha)) node->script->needsLog.set(true);
 }
 
 std::uint64_t ScriptCache::shrink(Pool pool, std::uint64_t maxBytes, std::uint64_t most) {
@@ -211,7 +223,7 @@ bool ScriptCache::load(SnapshotSource& source) {
     const std::optional<std::uint64_t> length = loadScriptNumber(source);
     if (!length || *length > source.left()) return false;
     const std::string_view text = source.read(*length);
-    insert(std::make_shared<Script>(Script{sha1Hex(text), std::string(text)}), rank);
+    insert(std::make_shared<Script>(sha1Hex(text), std::string(text)), rank);
   }
   return size() == count;
 }

@@ -33,6 +33,10 @@ class ScriptCache {
   // its budget drops the scripts that were used least recently. `sha` is sha1Hex(text).
   // From version 5 on, the caller limits Pool::Loaded, by shrink().
   void use(const std::string& sha, std::string_view text, Pool pool, MachineVersion version);
+  // Whether the script is there, use() would change nothing, and noteNeedsLog() was not called.
+  bool mayBeRead(std::string_view sha, Pool pool) const;
+  // A hint for this member, which is not replicated. Any thread may give it.
+  void noteNeedsLog(std::string_view sha) const;
   // Drops up to `most` such scripts while the pool exceeds `maxBytes`, and returns their number.
   std::uint64_t shrink(Pool pool, std::uint64_t maxBytes, std::uint64_t most = UINT64_MAX);
 

@@ -141,11 +141,17 @@ std::optional<Element> loadPair(SnapshotSource& source) {
   return Element{text.substr(0, keySize), text.substr(keySize)};
 }
 
+ElementKey parseKey(ValueType type, const Element& stored) {
+  if (type == ValueType::SortedSet) return sorted_set::parseKey(stored.key.text, stored.value);
+  const bool hasNames = type == ValueType::Hash || type == ValueType::Set;
+  return hasNames ? hashed::parseKey(stored.key.text) : stored.key;
+}
+
 // Whether commands could have made these elements. The commands rely on that.
 bool isWellFormed(ValueType type, const Elements& elements) {
   if (elements.empty() || (type != ValueType::List && !keysAscend(elements))) return false;
   switch (type) {
-    case ValueType::List: return elements.visit([](Element one) { return one.key.empty(); });
+    case ValueType::List: return elements.visit([](Element one) { return one.key.text.empty(); });
     case ValueType::Hash: return fields::isWellFormed(elements);
     case ValueType::Set:
       return elements.visit(
@@ -158,8 +164,10 @@ bool isWellFormed(ValueType type, const Elements& elements) {
 
 void writeElements(KeyspaceWriter& out, const Elements& elements) {
   out.number(elements.size());
-  elements.visit([&](Element element) {
-    out.pair(element.key, element.value);
+  elements.visit([&](const Element& element) {
+    const ElementKey& key = element.key;
+    key.head == ElementKey::Head::None ? out.pair(key.text, element.value)
+                                       : out.pair(key.bytes(), element.value);
     return true;
   });
 }
@@ -178,6 +186,8 @@ void writeItem(KeyspaceWriter& out, const Item& item) {
   out.number(static_cast<std::uint64_t>(item.deadline()));
   out.number(item.revision());
   out.pair(item.key(), item.value());
+  if (item.type() == ValueType::SortedSet)
+    return writeElements(out, sorted_set::unfolded(item.elements()));
   if (item.type() != ValueType::String) writeElements(out, item.elements());
 }
 
@@ -189,21 +199,27 @@ void saveElements(SnapshotSink& sink, const Elements& elements) {
   out.flush();
 }
 
-bool loadElements(SnapshotSource& source, Elements& elements) {
+bool loadElements(SnapshotSource& source, Elements& elements, ValueType type) {
   RecordReader head(source, 8);
   if (!head.isComplete()) return false;
   for (const std::uint64_t count = head.number(); elements.size() < count;) {
     const std::optional<Element> element = loadPair(source);
     if (!element || element->key.size() + element->value.size() > maxElementBytes) return false;
-    elements.insert(elements.size(), *element);
+    elements.insert(elements.size(), {parseKey(type, *element), element->value});
   }
   return true;
 }
 
 bool keysAscend(const Elements& elements) {
-  std::optional<std::string_view> last;
-  return elements.visit(
-      [&](Element element) { return std::exchange(last, element.key) < element.key; });
+  std::optional<std::pair<std::uint64_t, ElementKey>> last;  // with its prefix
+  return elements.visit([&](const Element& element) {
+    const std::uint64_t prefix = element.key.prefix();
+    const bool ascends =
+        !last || last->first < prefix ||
+        (last->first == prefix && std::is_lt(last->second.compareTie(element.key)));
+    last.emplace(prefix, element.key);
+    return ascends;
+  });
 }
 
 void saveStoreHead(SnapshotSink& sink, const StoreHead& head) {
@@ -265,11 +281,13 @@ ItemPointer loadItem(SnapshotSource& source, std::uint64_t lastRevision) {
     return {};
   const bool isString = type == ValueType::String;
   if (!isString && !pair->value.empty()) return {};
-  ItemPointer item =
-      isString ? Item::make(pair->key, pair->value) : Item::make(pair->key, type, {});
-  if (!isString &&
-      !(loadElements(source, Item::editElements(item)) && isWellFormed(type, item->elements())))
-    return {};
+  const std::string_view key = pair->key.text;
+  ItemPointer item = isString ? Item::make(key, pair->value) : Item::make(key, type, {});
+  if (!isString) {
+    Elements& elements = Item::editElements(item);
+    if (!loadElements(source, elements, type) || !isWellFormed(type, elements)) return {};
+    if (type == ValueType::SortedSet) sorted_set::fold(elements);
+  }
   Item::noteFieldDeadlines(item);
   Item::setMetadata(item, deadline, revision);
   return item;

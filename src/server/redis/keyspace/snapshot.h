@@ -37,7 +37,7 @@ ItemPointer loadItem(SnapshotSource& source, std::uint64_t lastRevision);
 // As the elements of an item.
 void saveElements(SnapshotSink& sink, const Elements& elements);
 // Requires that `elements` is empty. Returns false if the bytes are invalid.
-bool loadElements(SnapshotSource& source, Elements& elements);
+bool loadElements(SnapshotSource& source, Elements& elements, ValueType type = ValueType::List);
 bool keysAscend(const Elements& elements);
 
 }  // namespace raft::redis

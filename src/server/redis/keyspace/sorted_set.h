@@ -8,6 +8,9 @@
 // highest byte first: all inverted if it is negative, and else with the sign bit set.
 //
 // No score is a NaN. The score -0 is stored as 0, as Redis does in a small set.
+//
+// In memory, a set that has always been small is folded: it has only its second half, whose
+// elements stand for the first, too. No reply may depend on that, since a snapshot does not tell.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -27,10 +30,20 @@ struct Entry {
   auto operator<=>(const Entry&) const = default;
 };
 
-inline std::uint64_t sizeOf(const Elements& set) { return set.size() / 2; }
+// As in Redis. The search for a member goes through all of a folded set.
+constexpr std::uint64_t maxFoldedMembers = 128;
+constexpr std::uint64_t maxFoldedMemberBytes = 64;
 
-// Decodes the value of an element in the first half.
-double scoreIn(std::string_view value);
+// The index of the element of rank 0.
+std::uint64_t firstRankAt(const Elements& set);
+inline std::uint64_t sizeOf(const Elements& set) { return set.size() - firstRankAt(set); }
+// The set with both halves.
+Elements unfolded(const Elements& set);
+// Requires both halves. A large set stays as it is.
+void fold(Elements& set);
+
+// The first sizeOf() elements of any set have each member once. Their name is hashed::nameOf().
+double scoreIn(const Element& element);
 std::optional<double> scoreOf(const Elements& set, std::string_view member);
 // The number of entries before this one, which need not exist.
 std::uint64_t rankOf(const Elements& set, Entry entry);
@@ -51,6 +64,8 @@ bool remove(Elements& set, std::string_view member);
 // Requires that the entries ascend, and that their members differ.
 Elements make(std::span<const Entry> entries);
 
+// For the elements of a snapshot: as hashed::parseKey(), for both halves.
+ElementKey parseKey(std::string_view bytes, std::string_view value);
 // For the elements of a snapshot, whose keys ascend strictly: whether they have this format.
 bool isWellFormed(const Elements& set);
 

@@ -47,7 +47,7 @@ Positions entriesIn(const Elements& stream, IdRange ids) {
   return withIds(stream, pack(Tag::Entry), ids);
 }
 
-Entry entryOf(Element element) { return {idAtEndOf(element.key), element.value}; }
+Entry entryOf(Element element) { return {idAtEndOf(element.key.text), element.value}; }
 
 std::optional<Entry> findEntry(const Elements& stream, Id id) {
   const std::optional<std::string_view> fields = stream.find(pack(Tag::Entry, id));

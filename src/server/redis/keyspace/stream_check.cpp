@@ -15,7 +15,7 @@ namespace {
 constexpr std::uint64_t maxNextNumber = std::uint64_t{3} << 61;
 
 bool hasSizes(Element record, std::size_t keyBytes, std::size_t valueBytes) {
-  return record.key.size() == keyBytes && record.value.size() == valueBytes;
+  return record.key.text.size() == keyBytes && record.value.size() == valueBytes;
 }
 
 class RecordChecker {
@@ -24,10 +24,11 @@ class RecordChecker {
   explicit RecordChecker(const Elements& stream) : stream_(stream), metadata_(metadataOf(stream)) {}
 
   bool accepts(Element record) {
-    if (record.key.empty()) return false;
-    switch (static_cast<Tag>(record.key[0])) {
+    if (record.key.text.empty()) return false;
+    switch (static_cast<Tag>(record.key.text[0])) {
       case Tag::Entry: return isEntry(record);
-      case Tag::Metadata: return record.key.size() == 1 && metadata_.nextNumber <= maxNextNumber;
+      case Tag::Metadata:
+        return record.key.text.size() == 1 && metadata_.nextNumber <= maxNextNumber;
       case Tag::Group: return isNewGroup(record);
       case Tag::OfGroup: return belongsToGroup(record);
     }
@@ -36,7 +37,7 @@ class RecordChecker {
 
  private:
   bool isEntry(Element record) const {
-    if (record.key.size() != 1 + idBytes) return false;
+    if (record.key.text.size() != 1 + idBytes) return false;
     Entry entry = entryOf(record);
     std::uint64_t words = 0;
     while (takeField(entry.fields)) ++words;
@@ -51,10 +52,10 @@ class RecordChecker {
   }
 
   bool belongsToGroup(Element record) const {
-    if (record.key.size() < partPrefixBytes) return false;
-    const Group group = {.number = Unpacker{record.key.substr(1)}.number()};
+    if (record.key.text.size() < partPrefixBytes) return false;
+    const Group group = {.number = Unpacker{record.key.text.substr(1)}.number()};
     if (!groups_.contains(group.number)) return false;
-    switch (static_cast<Part>(record.key[partPrefixBytes - 1])) {
+    switch (static_cast<Part>(record.key.text[partPrefixBytes - 1])) {
       case Part::Consumer: return isConsumer(group, record);
       case Part::Name: return isName(group, record);
       case Part::Pending: return isPending(group, record);
@@ -73,7 +74,7 @@ class RecordChecker {
 
   bool isName(const Group& group, Element record) const {
     const std::optional<Consumer> consumer = findConsumer(stream_, group, record.value);
-    return consumer && record.key == keyIn(group.number, Part::Name, consumer->number);
+    return consumer && record.key.text == keyIn(group.number, Part::Name, consumer->number);
   }
 
   bool isPending(const Group& group, Element record) const {
@@ -86,8 +87,9 @@ class RecordChecker {
 
   bool isOwned(const Group& group, Element record) const {
     if (!hasSizes(record, partPrefixBytes + numberBytes + idBytes, 0)) return false;
-    const std::optional<Pending> pending = findPending(stream_, group, idAtEndOf(record.key));
-    return pending && pending->consumer == Unpacker{record.key.substr(partPrefixBytes)}.number();
+    const std::optional<Pending> pending = findPending(stream_, group, idAtEndOf(record.key.text));
+    return pending &&
+           pending->consumer == Unpacker{record.key.text.substr(partPrefixBytes)}.number();
   }
 
   const Elements& stream_;

@@ -41,7 +41,7 @@ std::string_view valueOf(const Elements& stream, std::string_view key) {
 
 Positions groupsOf(const Elements& stream) { return withPrefix(stream, pack(Tag::Group)); }
 
-Group groupFrom(Element element) { return unpackGroup(element.key.substr(1), element.value); }
+Group groupFrom(Element element) { return unpackGroup(element.key.text.substr(1), element.value); }
 
 std::optional<Group> findGroup(const Elements& stream, std::string_view name) {
   const std::optional<std::string_view> value = stream.find(pack(Tag::Group, name));
@@ -74,7 +74,7 @@ Positions consumersOf(const Elements& stream, const Group& group) {
 }
 
 Consumer consumerFrom(Element element) {
-  return unpackConsumer(element.key.substr(partPrefixBytes), element.value);
+  return unpackConsumer(element.key.text.substr(partPrefixBytes), element.value);
 }
 
 std::optional<Consumer> findConsumer(const Elements& stream, const Group& group,
@@ -102,7 +102,7 @@ void removeConsumer(Elements& stream, const Group& group, const Consumer& consum
   // The index comes after the pending entries, so each removal moves it down by one.
   const Positions owned = pendingOf(stream, group, consumer);
   for (std::uint64_t left = owned.size(); left > 0; --left) {
-    stream.remove(keyIn(group.number, Part::Pending, idAtEndOf(stream.at(owned.begin).key)));
+    stream.remove(keyIn(group.number, Part::Pending, idAtEndOf(stream.at(owned.begin).key.text)));
   }
   stream.erase(owned.begin - owned.size(), owned.size());
   stream.remove(keyIn(group.number, Part::Name, consumer.number));
@@ -119,7 +119,7 @@ Positions pendingOf(const Elements& stream, const Group& group, const Consumer& 
 }
 
 Pending pendingFrom(const Elements& stream, const Group& group, Element element) {
-  const Id id = idAtEndOf(element.key);
+  const Id id = idAtEndOf(element.key.text);
   if (!element.value.empty()) return unpackPending(id, element.value);
   return unpackPending(id, valueOf(stream, keyIn(group.number, Part::Pending, id)));
 }

@@ -109,7 +109,11 @@ void compareWithPipelines(std::uint64_t seed) {
     now.advanceHarshly(random);
     now.limits.replyBytes = std::max<std::uint64_t>(now.limits.replyBytes, 1500);  // for HELP
     for (Way* way : {&alone, &together}) way->enter(now);
-    const std::vector<Texts> commands = wordsOf(generator.draw(1, 10));
+    std::vector<Texts> commands = wordsOf(generator.draw(1, 6));
+    while (random.below(2) == 0) {
+      const std::vector<Texts> more = wordsOf(generator.draw(1, 3));
+      commands.append_range(random.below(3) == 0 ? more : inTransaction(more));
+    }
     Texts replies;
     for (const Texts& words : commands) replies.append_range(alone.client.send({words}));
     EXPECT_EQ(withoutPushes(together.client.send(commands)), withoutPushes(replies));

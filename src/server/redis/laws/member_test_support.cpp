@@ -113,7 +113,7 @@ std::string contentOf(const Dataset& data, DatabaseIndex database, std::string_v
   std::string text = std::format("{} until {}: ", nameOf(item->type()), item->deadline());
   if (item->type() == ValueType::String) return text.append(item->value());
   item->elements().visit([&](Element element) {
-    text.append(element.key).append("=").append(element.value).append(",");
+    text.append(element.key.bytes()).append("=").append(element.value).append(",");
     return true;
   });
   return text;

@@ -56,7 +56,7 @@ Result resultOf(const lua::Script& script, RequestState request,
   Result result;
   Reply reply(result.reply, Protocol::Resp2);
   Dataset data;
-  run(script, {{}, reply, data, request});
+  run(script, WriteCall{{}, reply, data, request});
   result.price = request.scriptInstructions;
   return result;
 }

@@ -1,4 +1,6 @@
 // EVAL and SCRIPT.
+#include "redis/lua/eval.h"
+
 #include <algorithm>
 #include <array>
 #include <expected>
@@ -9,7 +11,7 @@
 namespace raft::redis {
 namespace {
 
-bool isMemoryFull(const WriteCall& call) {
+bool isMemoryFull(const lua::Call& call) {
   return !call.request.mayOverdraw && isOverMemoryLimit(call.data, call.request);
 }
 
@@ -60,7 +62,7 @@ std::expected<ParsedScript, std::string> parseShebang(std::string_view text) {
 }
 
 // Returns whether the script has compiled.
-bool runScript(const WriteCall& call, std::string_view text, lua::Script script) {
+bool runScript(const lua::Call& call, std::string_view text, lua::Script script) {
   const auto refuse = [&](std::string_view error) {
     call.reply.error(error);
     return false;
@@ -71,8 +73,10 @@ bool runScript(const WriteCall& call, std::string_view text, lua::Script script)
     if (script.isReadOnly) {
       return refuse("ERR Can not execute a script with write flag using *_ro command.");
     }
+    call.request.validUntil = 0;
+    if (call.writable == nullptr) return false;
     if (!parsed->allowsOom && (call.request.isDiskFull || isMemoryFull(call))) {
-      replyOverMemoryLimit(call);
+      replyOverMemoryLimit({call.args, call.reply, *call.writable, call.request});
       return false;
     }
   }
@@ -94,7 +98,7 @@ bool fitCompiled(std::uint64_t scripts, std::uint64_t bytes) {
 // While a member can hold all scripts of a request compiled, it adds each at most twice: once more
 // if older scripts fill its cache. With more scripts, each run may have to compile, and so each
 // pays. Versions 2 and 3 count all scripts of the store instead.
-bool claimRefund(const WriteCall& call, std::string_view sha, std::uint64_t size, bool isKept) {
+bool claimRefund(const lua::Call& call, std::string_view sha, std::uint64_t size, bool isKept) {
   RequestState& request = call.request;
   const bool staysCompiled =
       isKept && fitCompiled(call.data.scripts.size(), call.data.scripts.bytes());
@@ -109,13 +113,13 @@ bool claimRefund(const WriteCall& call, std::string_view sha, std::uint64_t size
   return fitCompiled(seen.size(), request.distinctScriptBytes);
 }
 
-bool hasRoomForScript(const WriteCall& call) {
+bool hasRoomForScript(const lua::Call& call) {
   return budgetsScripts(call.request.version) || !isMemoryFull(call);
 }
 
-void keepScript(const WriteCall& call, const std::string& sha, std::string_view text,
+void keepScript(const lua::Call& call, const std::string& sha, std::string_view text,
                 ScriptCache::Pool pool) {
-  ScriptCache& scripts = call.data.scripts;
+  ScriptCache& scripts = call.writable->scripts;
   const MachineVersion version = call.request.version;
   if (budgetsScripts(version)) return scripts.use(sha, text, pool, version);
   if (scripts.find(sha) == nullptr) scripts.add(text);
@@ -123,8 +127,32 @@ void keepScript(const WriteCall& call, const std::string& sha, std::string_view 
 
 enum class ScriptBy : std::uint8_t { Text, Sha };
 
-template <ScriptBy by, bool isReadOnly>
-void evalScript(const WriteCall& call) {
+ScriptBy scriptByOf(const CommandSpec& command) {
+  return command.is(CommandKind::ScriptBySha) ? ScriptBy::Sha : ScriptBy::Text;
+}
+
+std::string shaOf(Args args, ScriptBy by) {
+  return by == ScriptBy::Sha ? lowerCase(args[1].substr(0, 41)) : sha1Hex(args[1]);
+}
+
+ScriptCache::Pool poolOf(ScriptBy by, bool isInTransaction) {
+  using enum ScriptCache::Pool;
+  return by == ScriptBy::Sha || isInTransaction ? Reused : Evaluated;
+}
+
+// Runs the script as a read, within the budget of one.
+void readByScript(const lua::Call& call, std::string_view text, const lua::Script& script) {
+  RequestState& request = call.request;
+  const std::uint64_t limit = request.limits.scriptInstructions;
+  request.limits.scriptInstructions = std::min(limit, maxShortReadInstructions);
+  runScript(call, text, script);
+  request.limits.scriptInstructions = limit;
+  // Only an entry brings a denied call to the ACL LOG.
+  if (request.passedLimit != PassedLimit::None || !request.deniedCalls.empty())
+    request.validUntil = 0;
+}
+
+void evalScript(const lua::Call& call, ScriptBy by, bool isReadOnly) {
   constexpr std::string_view noScript = "NOSCRIPT No matching script. Please use EVAL.";
   if (by == ScriptBy::Sha && call.args[1].size() != 40) return call.reply.error(noScript);
   const std::optional<std::int64_t> count = parseInteger(call.args[2]);
@@ -134,7 +162,10 @@ void evalScript(const WriteCall& call) {
   if (*count > std::ssize(words)) {
     return call.reply.error("ERR Number of keys can't be greater than number of args");
   }
-  const std::string sha = by == ScriptBy::Sha ? lowerCase(call.args[1]) : sha1Hex(call.args[1]);
+  const std::string sha = shaOf(call.args, by);
+  const ScriptCache::Pool pool = poolOf(by, call.request.isTransaction);
+  if (call.writable == nullptr && !call.data.scripts.mayBeRead(sha, pool))
+    return void(call.request.validUntil = 0);
   const std::shared_ptr<const std::string> kept = call.data.scripts.find(sha);
   if (by == ScriptBy::Sha && kept == nullptr) {
     // Other clients' scripts may have displaced it, and that must not leave half a transaction.
@@ -154,9 +185,19 @@ void evalScript(const WriteCall& call) {
       .isReadOnly = isReadOnly,
       .keptText = kept,
       .refundsCompiling = claimRefund(call, sha, text.size(), kept != nullptr)};
-  if (!runScript(call, text, script) || !mayKeep) return;
-  const bool isReused = by == ScriptBy::Sha || call.request.isTransaction;
-  keepScript(call, sha, text, isReused ? ScriptCache::Pool::Reused : ScriptCache::Pool::Evaluated);
+  const Millis before = std::exchange(call.request.validUntil, never);
+  if (call.writable == nullptr) {
+    readByScript(call, text, script);
+  } else if (runScript(call, text, script) && mayKeep) {
+    keepScript(call, sha, text, pool);
+  }
+  if (call.request.validUntil == 0) call.data.scripts.noteNeedsLog(sha);
+  call.request.validUntil = std::min(before, call.request.validUntil);
+}
+
+template <ScriptBy by, bool isReadOnly>
+void evalScript(const WriteCall& call) {
+  evalScript(call, by, isReadOnly);
 }
 
 void scriptLoad(const WriteCall& call) {
@@ -271,6 +312,16 @@ constexpr auto scriptRows = std::to_array<CommandSpec>({
 });
 
 }  // namespace
+
+bool scriptMayBeRead(const CommandSpec& command, Args args, const ScriptCache& scripts,
+                     bool isInTransaction) {
+  const ScriptBy by = scriptByOf(command);
+  return scripts.mayBeRead(shaOf(args, by), poolOf(by, isInTransaction));
+}
+
+void evalAsRead(const CommandSpec& command, const ReadCall& call) {
+  evalScript(lua::Call(call), scriptByOf(command), command.has(CommandSpec::ReadOnly));
+}
 
 std::span<const CommandSpec> scriptCommands() { return scriptRows; }
 

@@ -21,7 +21,7 @@ namespace raft::redis::lua {
 // and the meter use longjmp, which would skip the destructors of local variables.
 struct Sandbox : Meter {
   Sandbox(lua_State* state, Heap& memory, std::uint64_t instructions, const Script& toRun,
-          const WriteCall& from)
+          const Call& from)
       : Meter(state, memory, instructions, from.request.limits.scriptBytes,
               pricesCacheMisses(from.request.version)),
         script(toRun),
@@ -40,7 +40,7 @@ struct Sandbox : Meter {
   }
 
   Script script;
-  const WriteCall& call;
+  const Call& call;
   ErrorSize errorSize;
   Random random = {};
   Protocol protocol = Protocol::Resp2;  // for replies of redis.call()

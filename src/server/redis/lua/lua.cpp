@@ -181,7 +181,7 @@ Interpreter& interpreterOfThread(MachineVersion version) {
 }
 
 Outcome runInFreshState(Interpreter& interpreter, lua_CFunction function, const Script& script,
-                        const WriteCall& call) {
+                        const Call& call) {
   const std::uint64_t limit = call.request.limits.scriptInstructions;
   const std::uint64_t before = call.request.scriptInstructions;
   if (before >= limit) return {.error = limitError(Limit::Instructions, call.request)};
@@ -202,7 +202,7 @@ Outcome runInFreshState(Interpreter& interpreter, lua_CFunction function, const 
   return outcome;
 }
 
-bool runAndReply(Interpreter& interpreter, const Script& script, const WriteCall& call) {
+bool runAndReply(Interpreter& interpreter, const Script& script, const Call& call) {
   const Outcome outcome = runInFreshState(interpreter, compileAndRun, script, call);
   outcome.error ? call.reply.error(*outcome.error)
                 : call.reply.raw(outcome.reply, outcome.countedBytes);
@@ -211,18 +211,18 @@ bool runAndReply(Interpreter& interpreter, const Script& script, const WriteCall
 
 }  // namespace
 
-std::optional<std::string> checkSyntax(std::string_view source, const WriteCall& call) {
+std::optional<std::string> checkSyntax(std::string_view source, const Call& call) {
   Interpreter& interpreter = interpreterOfThread(call.request.version);
   return runInFreshState(interpreter, compileOnly, {.source = source}, call).error;
 }
 
-bool run(const Script& script, const WriteCall& call) {
+bool run(const Script& script, const Call& call) {
   return runAndReply(interpreterOfThread(call.request.version), script, call);
 }
 
 bool isFresh(MachineVersion version) { return interpreterOfThread(version).heap().equalsImage(); }
 
-bool runInNewInterpreter(const Script& script, const WriteCall& call) {
+bool runInNewInterpreter(const Script& script, const Call& call) {
   Interpreter interpreter(call.request.version);
   return runAndReply(interpreter, script, call);
 }

@@ -1,4 +1,4 @@
-// Runs Lua deterministically: a script's effect depends only on its Script and its WriteCall.
+// Runs Lua deterministically: a script's effect depends only on its Script and its Call.
 #pragma once
 #include <cstddef>
 #include <memory>
@@ -22,15 +22,23 @@ struct Script {
   bool refundsCompiling = false;  // if it can be kept compiled
 };
 
+// What a script runs in. In a read it cannot write: it ends then, and the request needs the log.
+struct Call : ReadCall {
+  Call(const WriteCall& call) : ReadCall(call.asRead()), writable(&call.data) {}
+  explicit Call(const ReadCall& call) : ReadCall(call) {}
+
+  Dataset* writable = nullptr;
+};
+
 // These functions add their work to RequestState::scriptInstructions.
 
 // Returns the error reply if the source does not compile within the limits.
-std::optional<std::string> checkSyntax(std::string_view source, const WriteCall& call);
+std::optional<std::string> checkSyntax(std::string_view source, const Call& call);
 
 // Writes one reply. Returns whether the source has compiled.
-bool run(const Script& script, const WriteCall& call);
+bool run(const Script& script, const Call& call);
 // As run(), but it leaves the thread no interpreter, which would reserve much address space.
-bool runInNewInterpreter(const Script& script, const WriteCall& call);
+bool runInNewInterpreter(const Script& script, const Call& call);
 
 // For tests: whether no script has left a trace in the state that the thread's next one gets.
 bool isFresh(MachineVersion version);

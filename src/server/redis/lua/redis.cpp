@@ -89,20 +89,31 @@ void noteReads(const Observer* observer, const CommandSpec& command, Args words)
     observer->changes->addScriptRead(key);
 }
 
+// Whether a script with this command needs the log. A long read would stall the member.
+bool needsLog(const Call& call, const CommandSpec& command, Args words) {
+  if (std::holds_alternative<CommandSpec::WriteHandler>(command.handler)) return true;
+  return call.writable == nullptr && command.visitedBytes != nullptr &&
+         command.visitedBytes(words, call.keys()) > maxShortReadVisitedBytes;
+}
+
 // Runs the command, and leaves its reply in Sandbox::text.
 void runCommand(Sandbox& sandbox, const CommandSpec& command) {
-  const WriteCall& call = sandbox.call;
+  const Call& call = sandbox.call;
+  if (needsLog(call, command, sandbox.words)) {
+    call.request.validUntil = 0;
+    if (call.writable == nullptr) sandbox.notePassed(PassedLimit::Work);
+  }
   sandbox.text.clear();
   Reply reply(sandbox.text, sandbox.protocol, sandbox.memoryLeft(), sandbox.errorSize);
   const std::uint64_t workBefore = call.request.work;
   call.request.wasOutOfMemory = false;
   noteReads(call.request.observer, command, sandbox.words);
-  const WriteCall inner = {.args = sandbox.words,
-                           .reply = reply,
-                           .data = call.data,
-                           .request = call.request,
-                           .isInScript = true};
-  execute(command, inner, sandbox.script.mayOverdraw);
+  if (call.writable != nullptr) {
+    execute(command, WriteCall{sandbox.words, reply, *call.writable, call.request, true},
+            sandbox.script.mayOverdraw);
+  } else {
+    execute(command, ReadCall{sandbox.words, reply, call.data, call.request});
+  }
   // A script may return a value twice, as Laravel's pop does.
   call.reply.expectValue(2 * reply.largest().bytes);
   makeUnsupportedCatchable(sandbox);

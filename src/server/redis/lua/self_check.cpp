@@ -74,7 +74,7 @@ std::optional<FixedRun> runFixedScript(std::string_view source) {
   Dataset data;
   RequestState request = {.version = 1};
   try {
-    lua::runInNewInterpreter({.source = source}, {{}, reply, data, request});
+    lua::runInNewInterpreter({.source = source}, WriteCall{{}, reply, data, request});
   } catch (const std::bad_alloc&) {
     return std::nullopt;  // as with `ulimit -v`: no script can run, so none can run differently
   }

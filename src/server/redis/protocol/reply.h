@@ -24,6 +24,9 @@ constexpr std::uint64_t countedErrorBytes(std::uint64_t bytes, ErrorSize errorSi
 // These two look at the type byte of an encoded reply.
 constexpr bool isStatusReply(std::string_view reply) { return reply.starts_with('+'); }
 constexpr bool isErrorReply(std::string_view reply) { return reply.starts_with('-'); }
+constexpr bool isNullReply(std::string_view reply) {
+  return reply == "*-1\r\n" || reply == "$-1\r\n" || reply == "_\r\n";
+}
 
 // A value that was accepted must be readable, or it would block its queue. So the largest value of
 // a reply takes only a share of the limit, and the limit grows by the rest.

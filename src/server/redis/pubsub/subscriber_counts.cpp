@@ -59,7 +59,7 @@ bool countByPatterns(const VisitKeys& visitKeys, std::string_view channel, std::
     // As in Redis, only the empty pattern matches an empty name. It comes first.
     const std::optional<bool> isMatch =
         channel.empty() ? pattern.key.size() == 1
-                        : globMatchesInSteps(pattern.key.substr(1), channel, steps);
+                        : globMatchesInSteps(pattern.key.text.substr(1), channel, steps);
     if (isMatch.value_or(false)) count += counts::numberIn(pattern.value);
     hasSteps = isMatch.has_value();
     return hasSteps && !channel.empty();
@@ -84,7 +84,7 @@ void SubscriberCounts::apply(Args report) {
 std::set<std::uint32_t> SubscriberCounts::members() const {
   std::set<std::uint32_t> members;
   for (std::uint64_t index = 0; index < counts_.size();) {
-    const std::uint64_t member = loadLittleEndian<counts::memberBytes>(counts_.at(index).key);
+    const std::uint64_t member = loadLittleEndian<counts::memberBytes>(counts_.at(index).key.text);
     members.insert(static_cast<std::uint32_t>(member));
     index = counts::endOf(counts_, member);
   }
@@ -107,8 +107,8 @@ std::uint64_t SubscriberCounts::byPatterns(std::string_view channel, std::uint64
       const std::string first = counts::prefixOf(member) + prefix;
       bool goesOn = true;
       counts_.visit(counts_.countBelow(first), counts_.size(), [&](Element each) {
-        if (!each.key.starts_with(first)) return false;
-        return goesOn = visit({each.key.substr(counts::memberBytes), each.value});
+        if (!each.key.text.starts_with(first)) return false;
+        return goesOn = visit({each.key.text.substr(counts::memberBytes), each.value});
       });
       return goesOn;
     };
@@ -124,8 +124,8 @@ void SubscriberCounts::save(SnapshotSink& sink) const {
 
 bool SubscriberCounts::load(SnapshotSource& source) {
   const auto isValid = [](Element each) {
-    return each.key.size() > counts::memberBytes &&
-           counts::isCounted(each.key.substr(counts::memberBytes));
+    return each.key.text.size() > counts::memberBytes &&
+           counts::isCounted(each.key.text.substr(counts::memberBytes));
   };
   return loadElements(source, counts_) && !empty() && keysAscend(counts_) && counts_.visit(isValid);
 }

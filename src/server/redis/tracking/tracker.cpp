@@ -38,11 +38,12 @@ std::string messageOf(Protocol protocol, const std::set<std::string>& keys) {
 
 // CLIENT CACHING counts for the next command or transaction. A transaction that contains it
 // runs its reads first, so all of them are tracked.
-bool tracksCommand(const RespSession& session, Mode mode, std::size_t index) {
-  const auto decides = [](const CommandSpec* row) { return row->is(CommandKind::Tracking); };
-  if (session.transaction && std::ranges::any_of(session.transaction->rows, decides)) return true;
-  const bool hasOpted = session.client.hasCachingChoice && (index == 0 || session.transaction);
-  return mode != (hasOpted ? Mode::OptOut : Mode::OptIn);
+bool tracksCommand(const RespSession& session, Mode mode, bool isFirst) {
+  const Transaction* multi = session.pendingTransaction();
+  if (multi != nullptr &&
+      std::ranges::contains(multi->rows, CommandKind::Tracking, &CommandSpec::kind))
+    return true;
+  return mode != (session.client.hasCachingChoice && isFirst ? Mode::OptOut : Mode::OptIn);
 }
 
 }  // namespace
@@ -87,7 +88,7 @@ const Options* Tracker::optionsOf(ClientId id) const {
 void Tracker::onLeft(ClientId id) {
   const Options* own = optionsOf(id);
   if (own != nullptr && own->redirect != 0 && (table_.has(id) || own->mode == Mode::Broadcast))
-    closeSession(*clients_.at(id).session->server().sessions.at(own->redirect));
+    send(clients_.at(id), {.isAll = true});
   disable(id);
   while (redirects_.contains(id)) {
     const ClientId source = *redirects_[id].begin();
@@ -113,12 +114,14 @@ void Tracker::beginRequest(const RespSession& session, std::string_view request)
   if (found == clients_.end()) return;
   Client& client = found->second;
   const std::optional<RequestReader> reader = RequestReader::open(request);
-  const bool tracksFirst = tracksCommand(session, client.options.mode, 0);
-  const bool tracksOthers = tracksCommand(session, client.options.mode, 1);
-  for (std::size_t i = 0; reader && i < reader->size(); ++i) {
+  if (!reader) return;
+  const bool tracksFirst = tracksCommand(session, client.options.mode, true);
+  const bool tracksOthers = tracksCommand(session, client.options.mode, false);
+  const std::size_t firstEnd = reader->header().isTransaction ? reader->part(0).size() : 1;
+  for (std::size_t i = 0; i < reader->size(); ++i) {
     const Args args = reader->command(i);
     const CommandSpec* command = resolve(args, latestVersion).value_or(nullptr);
-    if (command == nullptr || !(i == 0 ? tracksFirst : tracksOthers)) continue;
+    if (command == nullptr || !(i < firstEnd ? tracksFirst : tracksOthers)) continue;
     client.tracksScripts |= command->runsScript();
     if (command->runsScript() || !command->has(CommandSpec::ReadOnly)) continue;
     for (const auto key : keysAmong(args, *command).value_or(std::vector<std::string_view>()))

@@ -55,7 +55,8 @@ class Tracker {
   void onSnapshotLoaded();
   // The session has another user, or other rules.
   void onUserChanged(ClientId id);
-  // Also closes the other side of a redirection, since neither is of use alone.
+  // The target of its redirection drops all keys. The clients that redirect to it are closed, since
+  // they would hear nothing more.
   void onLeft(ClientId id);
 
   std::uint64_t clientCount() const { return clients_.size(); }

@@ -118,6 +118,35 @@ TEST_F(Tracking, ARedirectionEndsWithItsTarget) {
   EXPECT_EQ(tracker.clientCount(), 0);
 }
 
+TEST_F(Tracking, APoolOutlivesOneOfItsConnections) {
+  byAdmin("HELLO 3");
+  RespSession staying(server.service, 103, "h:3");
+  server.talk(staying, "CLIENT TRACKING ON REDIRECT 101\nGET a\n");
+  {
+    RespSession leaving(server.service, 104, "h:4");
+    server.talk(leaving, "CLIENT TRACKING ON REDIRECT 101\nGET b\n");
+  }
+  EXPECT_EQ(admin.subscriber.outbox.take(out, 1000), dropAll);
+  byAnn("SET a 1");
+  EXPECT_EQ(admin.subscriber.outbox.take(out, 1000), drop("a"));
+  EXPECT_FALSE(admin.isClosed() || staying.isClosed());
+}
+
+TEST_F(Tracking, SixtyWorkersKeepTheSameTenThousandKeys) {
+  tracking::KeyTable table;
+  for (int i = 0; i < 2 * 10'000; ++i) {
+    const std::string key = "key:" + std::to_string(i % 10'000);
+    for (tracking::ClientId worker = 1; worker <= (i < 10'000 ? 60 : 1); ++worker) {
+      table.addInFlight(worker, key);
+      table.settle(worker, true);
+    }
+  }
+  EXPECT_EQ(table.useCount(), 600'000);
+  EXPECT_LT(table.bytes(), Limits().replyBytes / 2);
+  for (tracking::ClientId worker = 1; worker <= 60; ++worker) table.forget(worker);
+  EXPECT_EQ(table.bytes(), 0);
+}
+
 TEST_F(Tracking, AFullTableInvalidatesKeysOfItsLargestClient) {
   server.service.limits.replyBytes = 20'000;
   byAnn("CLIENT TRACKING ON\nGET a");

@@ -153,6 +153,11 @@ bool mayBlock(const CommandSpec& command, Args args) {
   return command.has(CommandSpec::Blocking) && waiting::shapeOf(command.kind, args);
 }
 
+Wait waitOf(const CommandSpec& command, Args args) {
+  const waiting::Shape shape = waiting::shapeOf(command.kind, args).value_or(waiting::Shape());
+  return {args.subspan(shape.firstKey, shape.keyCount), !shape.undo.empty()};
+}
+
 std::vector<std::string_view> wordsToPutBack(Args pop, std::string_view reply) {
   const waiting::Shape shape = waiting::shapeOf(kindOf(pop), pop).value_or(waiting::Shape());
   if (shape.undo.empty()) return {};

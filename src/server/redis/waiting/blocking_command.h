@@ -14,6 +14,12 @@ namespace raft::redis {
 
 // Whether these words may let their client wait. Invalid ones do not: the store has the error.
 bool mayBlock(const CommandSpec& command, Args args);
+// What a command for which mayBlock() waits for, and what it does then.
+struct Wait {
+  Args keys = {};
+  bool removes = false;  // as BlockingCommand::removes()
+};
+Wait waitOf(const CommandSpec& command, Args args);
 // The command that undoes a pop with this reply, for which mayBlock(). The words point into the
 // reply. There are none if it has taken nothing out of the store. The result is stored data.
 std::vector<std::string_view> wordsToPutBack(Args pop, std::string_view reply);

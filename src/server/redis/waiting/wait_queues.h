@@ -36,6 +36,8 @@ class WaitQueues {
   // may call claim() for it, and nothing else.
   void wake(const Dataset& data, const std::function<void(Ticket)>& attempt);
 
+  // Whether a command waits for a key of this name, in any database.
+  bool has(std::string_view key) const { return queues_.contains(key); }
   // The keys for which any command waits, or any XREADGROUP.
   std::uint64_t keyCount(bool onlyOfGroups) const;
 

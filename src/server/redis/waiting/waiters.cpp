@@ -1,6 +1,7 @@
 #include "redis/waiting/waiters.h"
 
 #include <algorithm>
+#include <ranges>
 
 namespace raft::redis {
 
@@ -64,12 +65,12 @@ void Waiters::onAnswer(ClientId client, std::string_view answer) {
   std::string_view replies = answer;
   const std::string_view reply = takeReply(replies);
   if (reply.empty()) return waitOn(waiter);
-  if (reply == "*-1\r\n" || reply == "$-1\r\n" || reply == "_\r\n") {
+  if (isNullReply(reply)) {
     waiter.isCurrent = waiter.hasSeenEmpty = true;
     return waitOn(waiter);
   }
   if (waiter.ending != Ending::Left && !host_.hasLeft(client)) {
-    handOver(waiter, reply.size());
+    if (waiter.receipt) handOver(client, {*waiter.receipt, waiter.redelivers}, reply.size());
     return finish(waiter, answer);
   }
   if (waiter.receipt) {
@@ -81,10 +82,25 @@ void Waiters::onAnswer(ClientId client, std::string_view answer) {
 }
 
 // Without redelivery, a reply that leaves this member counts as received.
-void Waiters::handOver(const Waiter& waiter, std::size_t replyBytes) {
-  if (!waiter.receipt) return;
-  waiter.redelivers ? host_.deliver(waiter.client, *waiter.receipt, replyBytes)
-                    : host_.release(*waiter.receipt);
+void Waiters::handOver(ClientId client, const TriedPop& pop, std::size_t replyBytes) {
+  pop.redelivers ? host_.deliver(client, pop.receipt, replyBytes) : host_.release(pop.receipt);
+}
+
+bool Waiters::mayTry(Args keys) const {
+  return host_.data() != nullptr && !isPuttingBack() &&
+         std::ranges::none_of(keys, [&](std::string_view key) { return queues_.has(key); });
+}
+
+TriedPop Waiters::beginTry() {
+  ++openPops_;
+  return {host_.openReceipt(), host_.data()->redelivers(host_.version())};
+}
+
+void Waiters::endTries(std::span<const TriedPop> pops, std::size_t delivered, bool mayHaveTaken) {
+  openPops_ -= pops.size();
+  if (!mayHaveTaken) return;
+  for (const TriedPop& pop : std::views::reverse(pops.subspan(delivered)))
+    host_.abandon(pop.receipt);
 }
 
 void Waiters::onFailure(ClientId client, Failure failure, std::string_view reason) {

@@ -74,6 +74,17 @@ class Waiters {
   // Returns false if the client does not wait.
   bool end(ClientId client, Ending ending);
 
+  // A session first tries a blocking command among the others of its pipeline, unless that would
+  // overtake a waiter. If the reply is null, the command comes to add().
+  bool mayTry(Args keys) const;
+  // The next three are for such a command that removes its elements. Requires mayTry().
+  TriedPop beginTry();
+  // Call it just before the pop's reply, which has this size, is added to the client's.
+  void handOver(ClientId client, const TriedPop& pop, std::size_t replyBytes);
+  // Ends the tries of one request, of which so many were handed over.
+  void endTries(std::span<const TriedPop> pops, std::size_t delivered, bool mayHaveTaken);
+  bool hasLeft(ClientId client) const { return host_.hasLeft(client); }
+
   // As in Observer. Call the second after a snapshot is loaded, too.
   void onKeyChanged(std::string_view key);
   void onAllKeysChanged();
@@ -123,7 +134,6 @@ class Waiters {
     bool isBlocked = false;
   };
 
-  void handOver(const Waiter& waiter, std::size_t replyBytes);
   void settle(Waiter& waiter, const Dataset* data);
   void look(Waiter& waiter, const Dataset& data);
   void attempt(Waiter& waiter, const Dataset* data);

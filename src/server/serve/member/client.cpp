@@ -281,10 +281,11 @@ void ClientConnection::completeRead() {
 
 void ClientConnection::propose() {
   shared_.service.tracker.onProposed(session_.client.id, request_.bytes);
-  shared_.writes->add({.request = std::exchange(request_.bytes, {}),
-                       .priority = session_.priority(),
-                       .isTransaction = session_.transaction.has_value(),
-                       .done = [this](const Result<std::string>& answer) { complete(answer); }});
+  shared_.writes->add(
+      {.request = std::exchange(request_.bytes, {}),
+       .priority = session_.priority(),
+       .isTransaction = session_.transaction || session_.pendingTransaction() != nullptr,
+       .done = [this](const Result<std::string>& answer) { complete(answer); }});
 }
 
 void ClientConnection::complete(const Result<std::string>& answer) {

@@ -23,7 +23,8 @@ inline ClientConnection::Transport transportOf(runtime::Socket& socket, asio::ss
   const auto open = [&socket, tls](runtime::Stream::Handlers handlers) {
     return std::make_shared<runtime::Connection>(
         std::move(socket), tls, std::move(handlers),
-        runtime::Connection::Sizes{clientReadBytes, std::numeric_limits<std::uint64_t>::max()});
+        runtime::Connection::Sizes{clientReadBytes, std::numeric_limits<std::uint64_t>::max(),
+                                   idleClientReadBytes});
   };
   const auto refuse = [&socket, tls](std::string_view error) {
     std::error_code ignored;

@@ -97,7 +97,9 @@ void ItemChecker::askAbout(Subject subject) {
     case redis::ValueType::List: askAboutList(item.elements()); break;
     case redis::ValueType::Hash: askAboutHash(item.elements()); break;
     case redis::ValueType::Set: askAboutSet(item.elements()); break;
-    case redis::ValueType::SortedSet: askAboutSortedSet(item.elements()); break;
+    case redis::ValueType::SortedSet:
+      askAboutSortedSet(redis::sorted_set::unfolded(item.elements()));
+      break;
     case redis::ValueType::Stream: askAboutStream(item.elements()); break;
   }
   askAboutDeadline();

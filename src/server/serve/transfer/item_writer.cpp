@@ -102,8 +102,9 @@ void ItemWriter::writeString(std::string_view value) {
 }
 
 void ItemWriter::writeHash(const redis::Elements& hash) {
-  forEachAt(hash, {0, redis::fields::count(hash)}, [&](redis::Element element) {
+  redis::fields::visit(hash, [&](const redis::Element& element) {
     add("HSET", {redis::hashed::nameOf(element), element.value});
+    return true;
   });
   sendAdded();
   redis::fields::visitDeadlines(hash, [&](std::string_view name, redis::Millis deadline) {
@@ -120,7 +121,7 @@ void ItemWriter::writeCollection(redis::ValueType type, const redis::Elements& e
     const std::string_view name = redis::hashed::nameOf(element);
     if (type == Set) return add("SADD", {name});
     std::array<char, 40> digits = {};
-    add("ZADD", {redis::formatNumber(redis::sorted_set::scoreIn(element.value), digits), name});
+    add("ZADD", {redis::formatNumber(redis::sorted_set::scoreIn(element), digits), name});
   });
   sendAdded();
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <format>
 
+#include "redis/keyspace/hash_fields.h"
 #include "serve/admin/status_text.h"
 #include "serve/transfer/command_limits.h"
 #include "serve/transfer/elements.h"
@@ -23,8 +24,10 @@ std::uint64_t leastBytesInRedis(const redis::Item& item) {
   using enum redis::ValueType;
   std::uint64_t bytes = item.key().size() + leastBytesInRedis(item.value());
   if (item.type() != List && item.type() != Hash && item.type() != Set) return bytes;
-  forEachAt(item.elements(), {0, item.elements().size()}, [&](redis::Element element) {
-    const std::string_view word = item.type() == Set ? element.key.substr(4) : element.value;
+  const redis::Elements& elements = item.elements();
+  const std::uint64_t size = item.type() == Hash ? redis::fields::count(elements) : elements.size();
+  forEachAt(elements, {0, size}, [&](redis::Element element) {
+    const std::string_view word = item.type() == Set ? element.key.text : element.value;
     bytes += 1 + leastBytesInRedis(word);
   });
   return bytes;

@@ -158,8 +158,9 @@ std::string shownValue(const redis::Item& item, redis::Millis base, redis::Milli
   if (item.type() == Hash) return shownHash(elements, base, elapsed);
   std::string text;
   const std::uint64_t size = item.type() == Stream ? streams::lengthOf(elements) : elements.size();
-  forEachAt(elements, {0, size},
-            [&](redis::Element each) { text += " " + shown(each.key) + shown(each.value); });
+  forEachAt(elements, {0, size}, [&](redis::Element each) {
+    text += " " + shown(each.key.bytes()) + shown(each.value);
+  });
   if (item.type() != Stream) return text;
   const streams::Metadata metadata = streams::metadataOf(elements);
   forEachGroup(elements, [&](const streams::Group& group) { text += shownGroup(elements, group); });
