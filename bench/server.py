@@ -7,8 +7,10 @@ import time
 from collections.abc import Callable
 
 import server_cache
+import server_commands
 import server_distance
 import server_failover
+import server_footprints
 import server_latency
 import server_leases
 import server_partition
@@ -17,6 +19,7 @@ import server_rates
 import server_sustained
 import server_system_calls
 import server_tracking
+import server_transactions
 import server_types
 import server_users
 from server_bench import PEERS, Bench, Figures, Scale, add_memory
@@ -87,6 +90,9 @@ QUEUE_ROWS: Tables = {
     "types-memory": ("Memory for hashes and lists", server_types.memory),
 }
 TABLES: Tables = {
+    "commands": ("Commands beside Redis", server_commands.processor_times),
+    "footprints": ("Memory beside Redis", server_footprints.footprints),
+    "transactions": ("Pipelined transactions", server_transactions.transactions),
     **FAULT_ROWS,
     "round-trip1": ("Across zones", functools.partial(server_distance.apart, round_trip=0.001)),
     "round-trip60": ("Across regions", functools.partial(server_distance.apart, round_trip=0.06)),

@@ -72,7 +72,8 @@ class Bench:
         self.missing.update(name for name, (kind, _, _) in PEERS.items()
                             if kind in kinds and name not in self.entries)
         return [kind(name, program, self.folder, stack, short_timers, round_trip)
-                for name, (kind, program) in self.entries.items() if kind in kinds]
+                for name, (entered, program) in self.entries.items() for kind in kinds
+                if entered is (Ours if issubclass(kind, Ours) else kind)]
 
     @contextlib.contextmanager
     def running(self, *kinds: type[Contender], short_timers: bool = False,

@@ -1,7 +1,9 @@
 """A client for what bench/server.py does besides its loads. It checks replies as bytes."""
 import contextlib
+import re
 import socket
 import sys
+import threading
 from collections.abc import Iterable
 
 HOST = "127.0.0.1"
@@ -60,6 +62,36 @@ class Client(contextlib.AbstractContextManager["Client"]):
         for wanted in reply.splitlines(keepends=True):
             if (line := self.line()) != wanted:
                 sys.exit(f"bench/run: a server says {line!r}; expected: {wanted!r}")
+
+    def exchange(self, commands: bytes, replies: int) -> int:
+        """Reads so many replies of any kind, and returns the number of their lines."""
+        sender = threading.Thread(target=self.socket.sendall, args=[commands])
+        sender.start()
+        lines = 0
+        while replies > 0:
+            line = self.line()
+            lines, replies = lines + 1, replies - 1
+            if line.startswith(b"*"):
+                replies += max(int(line[1:]), 0)
+            elif line.startswith(b"$") and line != b"$-1\r\n":
+                lines += self.input.read(int(line[1:]) + 2).count(b"\n")
+        sender.join()
+        return lines
+
+    def receive(self) -> bytes:
+        """The next bytes of replies, past the buffer of line()."""
+        replies = self.socket.recv(1 << 18)
+        if not replies or (b"-" in replies and re.search(rb"(^|\n)-[A-Z]", replies)):
+            sys.exit(f"bench/run: a server says {replies[:200]!r}; expected: no error")
+        return replies
+
+    def repeat(self, commands: bytes, lines: int) -> None:
+        """For commands whose replies have so many lines each time. It is quicker than a server."""
+        self.socket.sendall(commands)
+        while lines > 0:
+            lines -= self.receive().count(b"\n")
+        if lines < 0:
+            sys.exit(f"bench/run: {commands[:200]!r} has a longer reply than before")
 
     def pipeline(self, exchanges: Iterable[tuple[bytes, bytes]]) -> None:
         """Commands, each with its reply. It sends about 64 KiB of them at once."""

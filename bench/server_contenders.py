@@ -55,8 +55,7 @@ class Process:
         os.waitid(os.P_PID, self.child.pid, os.WSTOPPED)
 
     def processor_seconds(self) -> float:
-        fields = pathlib.Path(f"/proc/{self.child.pid}/stat").read_text().rpartition(")")[2].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+        return time.clock_gettime(~self.child.pid << 3 | 2)  # what clock_getcpuclockid(3) gives
 
     def resident_bytes(self, field: str = "VmRSS") -> int:
         status = pathlib.Path(f"/proc/{self.child.pid}/status").read_text()
@@ -200,6 +199,11 @@ class Ours(Contender):
         for member in self.members:
             with member.beside(), Client(member.port) as client:
                 client.call("RAFT", "SNAPSHOT")
+
+
+class OneMember(Ours):
+    def peer_addresses(self) -> list[str]:
+        return super().peer_addresses()[:1]
 
 
 class Redis(Contender):
