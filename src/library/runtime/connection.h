@@ -263,7 +263,8 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
     auto done = [self = shared_from_this()](std::error_code error, std::size_t size) {
       if (!error || isEnd(error)) self->writtenAtLastRead_ = self->writtenBytes_;
       if (error) return self->stopReading(error);
-      if (!self->isBroken_) self->deliver(size);
+      if (!self->isBroken_) error = self->deliver(size);
+      if (error) return self->stopReading(error);
       self->isReading_ = false;
       self->read();
     };
@@ -272,17 +273,19 @@ class Connection final : public Stream, public std::enable_shared_from_this<Conn
   }
 
   // Takes so many bytes from the buffer. An idle one would cut a message in two, so it grows first.
-  void deliver(std::size_t size) {
+  // Returns the error of that further read, unless the next one will find it again.
+  std::error_code deliver(std::size_t size) {
+    std::error_code error;
     const std::size_t usual = std::min(sizes_.read, socketBufferBytes);
     if (size == buffer_.size() && size < usual) {
       buffer_.resize(usual);
-      std::error_code ignored;  // the next read finds it again
-      size += socket_.read_some(asio::buffer(buffer_) + size, ignored);
+      size += socket_.read_some(asio::buffer(buffer_) + size, error);
     }
     handlers_.received({buffer_.data(), size});
     if (size == buffer_.size()) buffer_.resize(std::min(sizes_.read, 2 * size));
     if (!tls_ && sizes_.idleRead < usual && size < sizes_.idleRead && buffer_.size() == usual)
       buffer_ = std::vector<char>(sizes_.idleRead);
+    return error == asio::error::would_block || isEnd(error) ? std::error_code() : error;
   }
 
   void stopReading(std::error_code error) {

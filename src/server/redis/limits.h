@@ -196,6 +196,8 @@ constexpr std::int64_t maxUnauthenticatedWordBytes = 16384;
 
 // One call of RespSession::processInput() stops when its request or its replies reach these sizes.
 constexpr std::size_t batchBudgetBytes = std::size_t{128} << 10;
+// The blocking commands in a connection's first batch. That doubles while all find their elements.
+constexpr std::uint32_t firstTriesPerBatch = 16;
 constexpr std::size_t batchBytesOnFullDisks = 4096;
 constexpr std::size_t outputBudgetBytes = std::size_t{128} << 10;
 

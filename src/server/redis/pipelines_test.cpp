@@ -59,7 +59,7 @@ TEST_F(Pipelines, AnUndoneTransactionLeavesItsNeighboursAlone) {
       send("INCR a\nMULTI\nSELECT 1\nINCR a\nEVAL \"redis.call('nosuch')\" 0\nEXEC\nINCR a");
   EXPECT_THAT(replies, AllOf(StartsWith(":1 +OK +QUEUED +QUEUED +QUEUED -EXECABORT"),
                              EndsWith("Nothing has changed. :2 ")));
-  EXPECT_EQ(entries, 1);
+  EXPECT_EQ(entries, 2);  // a stopped script counts with its whole limit, and that ends an entry
   EXPECT_EQ(send("SELECT 1\nEXISTS a"), in(0, "+OK :0 "));
 }
 
@@ -121,6 +121,30 @@ TEST_F(Pipelines, NothingRunsAfterAPopThatHasToWait) {
     EXPECT_EQ(send("GET a"), in(0, "$1 1 "));
     EXPECT_FALSE(waiters.hasOpenPops());
   }
+}
+
+TEST_F(Pipelines, ATryTakesNothingAfterItsTimeHasRunOut) {
+  byAdmin("RPUSH q 1");
+  const PendingRequest request = begin(admin, "FLUSHDB ASYNC WRONG\nBRPOPLPUSH q taken 0\nPING");
+  EXPECT_EQ(checks, 1);
+  server.clock = requestDeadline() + 1;
+  EXPECT_EQ(server.answer(request), "");
+}
+
+TEST_F(Pipelines, LittleIsLoggedInVainAfterATryHasMissed) {
+  std::string lines;
+  for (int i = 0; i < 1000; ++i) lines += "INCR n\nBLPOP none 0.001\n";
+  admin.complete(server.answer(begin(admin, lines)), out);
+  const PendingRequest wait = begin(admin, "");
+  admin.complete(BlockingCommand(wait.bytes).answerAtTimeout(), out);
+  EXPECT_LT(begin(admin, "").bytes.size(), 200);
+}
+
+TEST_F(Pipelines, AReadNeedsNoFreeMemory) {
+  byAdmin("RPUSH l 2 1");
+  server.service.limits.memoryBytes = 1;
+  EXPECT_EQ(send("MULTI\nSORT l\nEXEC"), in(0, "+OK +QUEUED *1 *2 $1 1 $1 2 "));
+  EXPECT_EQ(send("DEL a\nMULTI\nSORT l\nEXEC"), in(1, ":0 +OK +QUEUED *1 *2 $1 1 $1 2 "));
 }
 
 TEST_F(Pipelines, APopDoesNotOvertakeAWaiter) {

@@ -60,6 +60,15 @@ TEST_F(WithoutEntry, AScriptCannotHideItsWriteOrItsLength) {
   EXPECT_EQ(say("GET a"), "$1\r\n1\r\n");
 }
 
+TEST_F(WithoutEntry, AScriptStaysAReadAfterALongTransaction) {
+  const std::string script = "EVAL \"for i = 1, 1e5 do end\" 0\n";
+  say("MULTI\n" + script + "EXEC");
+  say("MULTI\n" + script + script + script + script + "EXEC");
+  EXPECT_EQ(member.entries, 2U);
+  say(script);
+  EXPECT_EQ(member.entries, 2U);
+}
+
 TEST_F(WithoutEntry, AFieldIsReadWhileAnotherExpires) {
   say("HSET h stays 1 goes 2\nHPEXPIRE h 10 FIELDS 1 goes");
   member.clock += 11;

@@ -266,7 +266,9 @@ class RespSession {
     std::optional<DatabaseIndex> selects = {};  // unless the store refuses that
     bool hasWatch = false;                      // a WATCH, whose reply a transaction needs
     bool hasScriptText = false;
-    bool hasTry = false;
+    std::uint32_t tries = 0;  // blocking commands
+    Millis deadline = never;  // after a client's UNKNOWN, no such command may take anything
+    std::uint64_t headerBytes = 0;
     std::vector<TriedPop> pops = {};
   };
 
@@ -337,7 +339,7 @@ class RespSession {
   void queueLogout(Transaction& multi);
   bool needsAddress(const CommandSpec& command) const;
   std::string encodeHeader(bool sendsAddress);
-  void addAddress(std::string& request);
+  void rewriteHeader(std::string& request, bool sendsAddress);
 
   // session_statistics.cpp. All but countLocally() concern the pending request.
   void noteAnswer(std::string_view answer, std::size_t done, Duration time);
@@ -359,6 +361,8 @@ class RespSession {
   std::uint64_t unconfirmedBytes_ = 0;  // received since makeUsersRequest() last made one
   std::uint64_t logoutsAtLogin_ = 0;    // of `default`
   Address address_ = Address::NotNeeded;
+  // What follows a try that finds nothing was logged in vain, so a batch risks few after a miss.
+  std::uint32_t mostTries_ = firstTriesPerBatch;
   bool mustWait_ = false;  // the first unanswered command was tried, and has found nothing
   bool needsInput_ = true;
   bool isClosed_ = false;

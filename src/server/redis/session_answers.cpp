@@ -57,6 +57,11 @@ void RespSession::complete(std::string_view answer, std::string& out, Duration t
   if (done < answered) close();
   if (!batch_.pops.empty()) server_.waiters->endTries(batch_.pops, delivered, done < answered);
   const bool mustWait = done < pending_.size() && !answer.empty();
+  if (mustWait) {
+    mostTries_ = 1;
+  } else if (batch_.tries == mostTries_) {
+    mostTries_ *= 2;
+  }
   endRequest(done);
   mustWait_ |= mustWait;
 }

@@ -39,6 +39,7 @@ bool RespSession::takesParts() const {
 // Whether any command may follow the last one of the batch.
 bool RespSession::takesMore() const {
   const PendingCommand& last = pending_.back();
+  if (batch_.tries >= mostTries_) return false;
   if (last.multi && (changesSession(*last.multi) || !takesParts())) return false;
   // A subscription changes what later commands do, and a client's own message follows the reply.
   return !pubsub::subscribes(*last.command) &&
@@ -80,7 +81,7 @@ RespSession::Try RespSession::tryOf(const CommandSpec& command,
   const Keyspace& known = server_.data()->database(nextDatabase());
   const auto exists = [&](std::string_view key) { return known.find(key) != nullptr; };
   if (request.isReadOnly && std::ranges::none_of(keys, exists)) return Try::None;
-  if (!batch_.hasTry && server_.waiters->hasLeft(client.id)) return Try::None;  // a system call
+  if (batch_.tries == 0 && server_.waiters->hasLeft(client.id)) return Try::None;  // a system call
   return removes ? Try::Parked : Try::Plain;
 }
 
@@ -98,6 +99,10 @@ bool RespSession::addToBatch(const CommandSpec& command, std::size_t at, Pending
     request.mayBlock = true;
   }
   beginCommands(needsAddress(command), request);
+  if (tried != Try::None && batch_.tries++ == 0) {
+    batch_.deadline = server_.waiters->beginTries(client.id);
+    rewriteHeader(request.bytes, false);
+  }
   if (tried == Try::Parked) {
     const TriedPop& pop = batch_.pops.emplace_back(server_.waiters->beginTry());
     parking::appendPark(request.bytes, pop.receipt, args);
@@ -116,7 +121,6 @@ bool RespSession::addToBatch(const CommandSpec& command, std::size_t at, Pending
   added.tried = tried;
   if (command.is(CommandKind::Select))
     batch_.selects = added.selects = parseDatabase(args[1], latestVersion).value_or(0);
-  batch_.hasTry |= tried != Try::None;
   batch_.hasWatch |= command.is(CommandKind::Watch);
   return true;
 }
@@ -128,7 +132,7 @@ void RespSession::beginCommands(bool sendsAddress, PendingRequest& request) {
     request.bytes.reserve(request.bytes.size() + std::min(unansweredBytes(), batchBudgetBytes));
     return;
   }
-  if (sendsAddress) addAddress(request.bytes);
+  if (sendsAddress && address_ == Address::NotNeeded) rewriteHeader(request.bytes, true);
   if (pending_.back().multi) beginPart(request.bytes, false);
 }
 
@@ -191,7 +195,7 @@ void RespSession::addTransaction(const CommandSpec& exec, std::size_t end,
   if (pending_.size() == 1) {
     request.bytes = encodeHeader(multi.sendsAddress);
   } else {
-    if (multi.sendsAddress) addAddress(request.bytes);
+    if (multi.sendsAddress && address_ == Address::NotNeeded) rewriteHeader(request.bytes, true);
     beginPart(request.bytes, true);
   }
   request.bytes += multi.commands;

@@ -236,23 +236,26 @@ std::string RespSession::encodeHeader(bool sendsAddress) {
   const bool isAdmin = client.isAdmin && server_.version() >= firstVersionWithLogouts;
   const bool isTimeAhead =
       server_.isTimeAhead() && server_.version() >= firstVersionThatFollowsClocks;
-  return beginRequest({.protocol = client.protocol,
-                       .limits = server_.limits,
-                       .isTransaction = pendingTransaction() != nullptr,
-                       .watches = pendingTransaction() != nullptr ? watches : std::vector<Watch>(),
-                       .database = client.database,
-                       .isDiskFull = setsDiskFullFlag(),
-                       .isTimeAhead = isTimeAhead,
-                       .user = user() ? userId() : acl::idOfDefault(logoutsAtLogin_, isAdmin),
-                       .address = address_ == Address::Sent ? client.address : std::string(),
-                       .client = server_.tracker.involves(client.id) ? client.id : 0});
+  std::string header =
+      beginRequest({.protocol = client.protocol,
+                    .limits = server_.limits,
+                    .isTransaction = pendingTransaction() != nullptr,
+                    .watches = pendingTransaction() != nullptr ? watches : std::vector<Watch>(),
+                    .database = client.database,
+                    .deadline = batch_.deadline,
+                    .isDiskFull = setsDiskFullFlag(),
+                    .isTimeAhead = isTimeAhead,
+                    .user = user() ? userId() : acl::idOfDefault(logoutsAtLogin_, isAdmin),
+                    .address = address_ == Address::Sent ? client.address : std::string(),
+                    .client = server_.tracker.involves(client.id) ? client.id : 0});
+  batch_.headerBytes = header.size();
+  return header;
 }
 
-// Call it for each command that needsAddress(), in a batch that has begun.
-void RespSession::addAddress(std::string& request) {
-  if (address_ != Address::NotNeeded) return;
-  const std::size_t size = encodeHeader(false).size();
-  request.replace(0, size, encodeHeader(true));
+// For a batch that has begun, and needs the address or a deadline now.
+void RespSession::rewriteHeader(std::string& request, bool sendsAddress) {
+  const std::uint64_t size = batch_.headerBytes;
+  request.replace(0, size, encodeHeader(sendsAddress || address_ != Address::NotNeeded));
 }
 
 }  // namespace raft::redis

@@ -8,6 +8,7 @@
 #include "redis/acl/logout.h"
 #include "redis/acl/permission.h"
 #include "redis/answer_builder.h"
+#include "redis/commands/sort.h"
 #include "redis/eviction.h"
 #include "redis/keyspace/snapshot.h"
 #include "redis/pubsub/census.h"
@@ -56,8 +57,11 @@ void prefetchKeys(const RequestReader& reader, std::size_t first, const Keyspace
 
 bool mayNeedMemory(const RequestPart& part, MachineVersion version) {
   for (std::size_t i = 0; i < part.size(); ++i) {
-    const auto command = resolve(part.command(i), version);
-    if (command && (*command)->has(CommandSpec::DenyOom)) return true;
+    const Args args = part.command(i);
+    const auto command = resolve(args, version);
+    if (!command || !(*command)->has(CommandSpec::DenyOom)) continue;
+    // Such a transaction may be a read, and its reply must not depend on that.
+    if (version < firstVersionWithParts || !isSortWithoutStore(**command, args)) return true;
   }
   return false;
 }
@@ -351,6 +355,7 @@ std::optional<std::string> Store::read(std::string_view bytes, Millis clock, std
                             .database = progress.database,
                             .lookups = lookups,
                             .isTransaction = part.isTransaction};
+    request.limits.memoryBytes = 0;  // a read adds no data
     AnswerBuilder answer(progress.answer, part.header(), part.isTransaction, version);
     if (!admitUser(part, data_, request)) break;
     if (!part.isTransaction || beginTransaction(part, data_, request, answer))

@@ -155,7 +155,8 @@ class Pipelines final : public Workload {
   void send(Client& client, bool isNamed) {
     const PipelineKeys keys = {"pipe:" + world_.newValue()};
     const std::vector<Piece> pieces = drawPieces(keys, isNamed);
-    Commands commands = {isNamed ? Words{"AUTH", "piper", "pw"} : Words{"PING"}, {"SELECT", "0"}};
+    Commands commands = {{"SELECT", "0"}};
+    if (isNamed) commands.insert(commands.begin(), {"AUTH", "piper", "pw"});
     const std::size_t first = commands.size();
     for (const Piece& piece : pieces) commands.append_range(piece.commands);
     client.call(commands, [this, &client, keys, pieces, first](const Answer& answer) {

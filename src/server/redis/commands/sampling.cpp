@@ -1,6 +1,7 @@
 #include "redis/commands/sampling.h"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "redis/commands/hashes.h"
@@ -37,14 +38,33 @@ Parsed<Sample> parseSample(Args words, std::string_view valuesOption) {
 
 // The elements among which a command draws.
 struct Candidates {
-  Element at(std::uint64_t index) const { return elements.at(first + index); }
+  Element at(std::uint64_t index) const {
+    return byHash.empty() ? elements.at(first + index) : byHash[index];
+  }
 
   Elements elements = {};
   std::uint64_t first = 0;
   std::uint64_t names = 0;
   // Before version 7, it also counts the deadlines of fields named by up to two zero bytes.
   std::uint64_t drawn = names;
+  std::vector<Element> byHash = {};  // stands for the first half of a folded sorted set
 };
+
+std::vector<Element> sortedByHash(const Elements& set) {
+  std::vector<Element> members;
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> places;  // each with its hash first
+  set.visit([&](const Element& member) {
+    places.emplace_back(hashed::hashOf(member), members.size());
+    members.push_back(member);
+    return true;
+  });
+  std::ranges::sort(places, [&](auto one, auto other) {
+    if (one.first != other.first) return one.first < other.first;
+    return hashed::nameOf(members[one.second]) < hashed::nameOf(members[other.second]);
+  });
+  return places | std::views::transform([&](auto place) { return members[place.second]; }) |
+         std::ranges::to<std::vector>();
+}
 
 std::vector<std::uint64_t> drawAmong(Random& random, std::uint64_t size, const Sample& sample) {
   if (!sample.mayRepeat || size == 0)
@@ -95,11 +115,12 @@ std::optional<Elements> findMembers(const ReadCall& call, ValueType type) {
   return elements != nullptr ? std::optional(*elements) : std::nullopt;
 }
 
-Candidates candidatesOf(Elements elements, ValueType type, MachineVersion version) {
+Candidates candidatesOf(const Elements& elements, ValueType type, MachineVersion version) {
   const bool isSorted = type == ValueType::SortedSet;
   if (isSorted && samplesByRank(version))
     return {elements, sorted_set::firstRankAt(elements), sorted_set::sizeOf(elements)};
-  if (isSorted) elements = sorted_set::unfolded(elements);
+  if (isSorted && sorted_set::firstRankAt(elements) == 0)
+    return {.elements = elements, .names = elements.size(), .byHash = sortedByHash(elements)};
   Candidates candidates = {elements, 0, fields::count(elements)};
   if (version.value < 7)
     candidates.drawn = elements.countBelow(hashed::lowestKey(hashed::maxHash + 1));

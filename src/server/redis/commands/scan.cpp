@@ -14,6 +14,7 @@ namespace {
 
 // As in Redis, one call returns all of a small value.
 constexpr std::uint64_t maxScannedAtOnce = 128;
+constexpr std::uint64_t maxOrderedScanBytes = std::uint64_t{128} << 10;
 
 // Redis accepts what strtoul() accepts: a sign, leading zeros, and the empty string.
 std::optional<std::uint64_t> parseScanCursor(std::string_view word) {
@@ -42,7 +43,8 @@ ScanStep nextScanStep(const Elements& elements, const ScanOptions& options) {
   const std::uint64_t size = countBelowHash(elements, UINT64_MAX);
   const std::uint64_t names = fields::count(elements);
   if (size == 0) return {{0, elements.size()}};  // a folded sorted set, or nothing
-  if (size <= maxScannedAtOnce) return {{0, names}};
+  const bool isSmallHash = elements.bytes() <= maxOrderedScanBytes && fields::haveOrder(elements);
+  if (size <= maxScannedAtOnce || isSmallHash) return {{0, names}};
   const std::uint64_t begin = std::min(countBelowHash(elements, options.cursor), names);
   if (options.count >= size - begin || options.count > names - begin) return {{begin, names}};
   // Names that share a hash must be returned by the same call.
@@ -69,6 +71,7 @@ std::optional<std::vector<Element>> matchingElements(const ReadCall& call, const
   const bool isWholeHash = fields::haveOrder(elements) && range.size() == fields::count(elements);
   const bool isComplete =
       isWholeHash ? fields::visit(elements, match) : elements.visit(range.begin, range.end, match);
+  // After a failure this exceeds each budget, so the order of the visits does not show.
   call.request.work += 4 * (globStepBudget - stepBudget);
   if (isComplete) return found;
   call.reply.error(patternTooCostly);

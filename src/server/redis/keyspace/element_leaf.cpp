@@ -192,6 +192,21 @@ Element ElementLeaf::take(std::string_view& packed) {
   return element;
 }
 
+// Names often differ only at their end.
+std::optional<Element> ElementLeaf::findByText(std::string_view text) const {
+  const char* const end = packed() + used_;
+  for (const char* next = packed(); next != end;) {
+    std::string_view rest(next, end);
+    const std::uint64_t tag = readLeb128(next);
+    const std::uint64_t valueSize = tag % 2 != 0 ? readLeb128(next) : 0;
+    const std::string_view own(next, tag >> 3);
+    if (own.size() == text.size() && (own.empty() || own.back() == text.back()) && own == text)
+      return take(rest);
+    next += own.size() + valueSize;
+  }
+  return std::nullopt;
+}
+
 // A binary search, since a comparison may have to hash. It goes only as far as it must to find
 // where the elements begin.
 ElementPlace ElementLeaf::seek(const ElementKey& key, std::uint64_t prefix) const {

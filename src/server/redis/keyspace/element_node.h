@@ -79,6 +79,7 @@ class ElementLeaf : public ElementNode {
   std::string_view from(std::uint64_t index) const;
   // Removes the first of some packed elements, and returns it.
   static Element take(std::string_view& packed);
+  std::optional<Element> findByText(std::string_view text) const;
   // `prefix` is that of the key.
   ElementPlace seek(const ElementKey& key, std::uint64_t prefix) const;
 

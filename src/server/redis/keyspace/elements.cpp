@@ -136,6 +136,16 @@ ElementPlace Elements::seek(const ElementKey& key) const {
   return place;
 }
 
+std::optional<Element> Elements::findByText(std::string_view text) const {
+  std::optional<Element> found;
+  const auto lacks = [&](const ElementLeaf& leaf, std::uint64_t, std::uint64_t) {
+    found = leaf.findByText(text);
+    return !found;
+  };
+  if (root_) visitLeaves<false>(root_, 0, size(), lacks);
+  return found;
+}
+
 bool Elements::put(const ElementKey& key, std::string_view value) {
   const ElementPlace place = seek(key);
   place.value ? replace(place.index, {key, value}) : insert(place.index, {key, value});

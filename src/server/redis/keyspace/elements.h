@@ -50,6 +50,9 @@ class Elements {
   // Returns whether the key was there.
   bool remove(const ElementKey& key);
 
+  // The first element whose key has this text. It goes through all before that.
+  std::optional<Element> findByText(std::string_view text) const;
+
   // Whether its destructor may take long.
   bool isLarge() const { return root_ && !root_->isLeaf; }
   // Frees about one leaf of the last sequence, so that a large one can be freed incrementally. It

@@ -45,7 +45,7 @@ std::string_view fieldOf(Element element) {
 std::optional<std::string_view> packedOrderOf(const Elements& hash) {
   if (hash.empty() || hash.size() > (3 * maxOrderedFields) + 1) return std::nullopt;
   const Element last = hash.at(hash.size() - 1);
-  if (hashed::hasValidKey(last) || last.key.text != orderKey) return std::nullopt;
+  if (last.key.head != ElementKey::Head::None || last.key.text != orderKey) return std::nullopt;
   return last.value;
 }
 

@@ -42,7 +42,6 @@ TEST_F(SmallValues, AHashKeepsTheOrderInWhichItsFieldsWereAdded) {
     member.clock += 2;
     if (random.below(100) == 0) restart();
     ASSERT_EQ(say("HKEYS h\nHLEN h"), arrayOf(names) + std::format(":{}\r\n", names.size()));
-    if (names.size() > 128) continue;
     ASSERT_EQ(say("HSCAN h 0 NOVALUES"), "*2\r\n$1\r\n0\r\n" + arrayOf(names));
   }
   say("HSET h one 1 more 1");
@@ -58,6 +57,12 @@ TEST_F(SmallValues, AHashOfAnEarlierVersionPutsNewFieldsLast) {
   say("HSET h z 1 y 1");
   EXPECT_EQ(say("HKEYS h"), "*5\r\n" + before + "$1\r\nz\r\n$1\r\ny\r\n");
   EXPECT_EQ(say("HDEL h a b c y z\nEXISTS h"), ":5\r\n:0\r\n");
+}
+
+TEST_F(SmallValues, NoMemberIsTakenForTheOrderOfAHash) {
+  const std::string longName(100, 'x');
+  say("ZADD z 1 a 2 \x82 0 " + longName + "\nZREM z " + longName);
+  EXPECT_EQ(say("ZSCAN z 0"), "*2\r\n$1\r\n0\r\n" + arrayOf({"a", "1", "\x82", "2"}));
 }
 
 // A set that has shrunk is folded only after a restart.

@@ -79,16 +79,9 @@ double scoreIn(const Element& element) {
 }
 
 std::optional<double> scoreOf(const Elements& set, std::string_view member) {
-  std::optional<double> score;
-  if (!isFolded(set)) {
-    if (const auto value = set.find(hashed::keyOf(member))) score = scoreIn({{}, *value});
-    return score;
-  }
-  set.visit([&](const Element& element) {
-    if (hashed::nameOf(element) == member) score = scoreIn(element);
-    return !score;
-  });
-  return score;
+  if (isFolded(set)) return set.findByText(member).transform(scoreIn);
+  const std::optional<std::string_view> value = set.find(hashed::keyOf(member));
+  return value.transform([](std::string_view bytes) { return scoreIn({{}, bytes}); });
 }
 
 std::uint64_t rankOf(const Elements& set, Entry entry) {

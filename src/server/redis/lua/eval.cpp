@@ -144,9 +144,13 @@ ScriptCache::Pool poolOf(ScriptBy by, bool isInTransaction) {
 void readByScript(const lua::Call& call, std::string_view text, const lua::Script& script) {
   RequestState& request = call.request;
   const std::uint64_t limit = request.limits.scriptInstructions;
+  const bool hasWholeBudget = request.scriptInstructions == 0;
   request.limits.scriptInstructions = std::min(limit, maxShortReadInstructions);
   runScript(call, text, script);
   request.limits.scriptInstructions = limit;
+  if (request.validUntil == 0 ||
+      (hasWholeBudget && request.passedLimit == PassedLimit::Instructions))
+    call.data.scripts.noteNeedsLog(script.sha);
   // Only an entry brings a denied call to the ACL LOG.
   if (request.passedLimit != PassedLimit::None || !request.deniedCalls.empty())
     request.validUntil = 0;
@@ -190,8 +194,8 @@ void evalScript(const lua::Call& call, ScriptBy by, bool isReadOnly) {
     readByScript(call, text, script);
   } else if (runScript(call, text, script) && mayKeep) {
     keepScript(call, sha, text, pool);
+    if (call.request.validUntil == 0) call.data.scripts.noteNeedsLog(sha);
   }
-  if (call.request.validUntil == 0) call.data.scripts.noteNeedsLog(sha);
   call.request.validUntil = std::min(before, call.request.validUntil);
 }
 

@@ -91,6 +91,11 @@ bool Waiters::mayTry(Args keys) const {
          std::ranges::none_of(keys, [&](std::string_view key) { return queues_.has(key); });
 }
 
+Millis Waiters::beginTries(ClientId client) {
+  host_.checkDeliveries(client);
+  return host_.requestDeadline();
+}
+
 TriedPop Waiters::beginTry() {
   ++openPops_;
   return {host_.openReceipt(), host_.data()->redelivers(host_.version())};
@@ -204,6 +209,7 @@ void Waiters::attempt(Waiter& waiter, const Dataset* data) {
   const bool parks =
       waiter.command.removes() && (waiter.redelivers || parksEveryPop(host_.version()));
   waiter.receipt = parks ? std::optional(host_.openReceipt()) : std::nullopt;
+  host_.checkDeliveries(waiter.client);  // the release then shares the pop's entry
   host_.attempt(waiter.client,
                 {.bytes = waiter.command.request(host_.requestDeadline(), waiter.receipt),
                  .isReadOnly = !consumes,

@@ -48,6 +48,8 @@ class Waiters {
     // Proposes the request without a timeout. Then calls onPutBack().
     virtual void putBack(std::string request) = 0;
 
+    // The client's next command has come, and has acknowledged its earlier replies.
+    virtual void checkDeliveries(ClientId client) = 0;
     // For redelivery.h: the receipt for a pop, which an attempt() brings next.
     virtual Receipt openReceipt() = 0;
     // One of these follows for each pop that may have parked anything. After the first, finish()
@@ -77,6 +79,8 @@ class Waiters {
   // A session first tries a blocking command among the others of its pipeline, unless that would
   // overtake a waiter. If the reply is null, the command comes to add().
   bool mayTry(Args keys) const;
+  // Call it for the first in a request. Returns the deadline of that.
+  Millis beginTries(ClientId client);
   // The next three are for such a command that removes its elements. Requires mayTry().
   TriedPop beginTry();
   // Call it just before the pop's reply, which has this size, is added to the client's.

@@ -84,6 +84,7 @@ class FakeMember : public Waiters::Host {
     calls.push_back({client, std::move(request)});
   }
   void putBack(std::string request) override { calls.push_back({0, {std::move(request)}}); }
+  void checkDeliveries(std::uint64_t) override { ++checks; }
   Receipt openReceipt() override { return {.number = ++receipts}; }
   void deliver(std::uint64_t, const Receipt& receipt, std::size_t) override {
     delivered.push_back(receipt.number);
@@ -108,6 +109,7 @@ class FakeMember : public Waiters::Host {
   std::set<std::uint64_t> left;
   bool isLoading = false;
   std::uint64_t receipts = 0;
+  std::uint64_t checks = 0;
   std::vector<std::uint64_t> delivered;
   std::vector<std::uint64_t> abandoned;
   std::vector<std::uint64_t> released;

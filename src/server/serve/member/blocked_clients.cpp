@@ -89,9 +89,7 @@ void BlockedClients::read(redis::Ticket ticket) {
   shared_.member->read([](const machine::Machine&) {}, done, {});
 }
 
-// A worker's next command has acknowledged its last reply, so the release shares the pop's entry.
 void BlockedClients::attempt(ClientId client, redis::PendingRequest request) {
-  deliveries_.check(client);
   clients_.at(client).submit(std::move(request));
 }
 

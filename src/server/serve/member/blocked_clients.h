@@ -39,6 +39,7 @@ class BlockedClients final : private redis::Waiters::Host {
   void read(redis::Ticket ticket) override;
   void attempt(ClientId client, redis::PendingRequest request) override;
   void putBack(std::string request) override;
+  void checkDeliveries(ClientId client) override { deliveries_.check(client); }
   redis::Receipt openReceipt() override { return deliveries_.open(); }
   void deliver(ClientId client, const redis::Receipt& receipt, std::size_t replyBytes) override;
   void abandon(const redis::Receipt& receipt) override { deliveries_.abandon(receipt); }
