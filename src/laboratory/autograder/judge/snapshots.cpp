@@ -1,6 +1,7 @@
 // The rules about snapshots (§7).
 #include <algorithm>
 #include <format>
+#include <ranges>
 
 #include "autograder/judge/judge.h"
 #include "autograder/words.h"
@@ -126,8 +127,10 @@ void Judge::reportStaleTail(const Step& step, std::size_t index) {
 void Judge::blameTornSnapshot(const Step& step, const Step& crashed) {
   if (!finding_ || crashed.before.snapshotIndex == crashed.after.snapshotIndex) return;
   const auto isStore = [](const Line& line) { return std::holds_alternative<StoreLine>(line); };
-  const auto stores = std::ranges::count_if(crashed.effectiveLines(), isStore);
-  if (stores == 0 || stores == std::ranges::count_if(crashed.answer.lines, isStore)) return;
+  // A step may also store new entries, answer, and only then take a snapshot: that is two changes.
+  const auto done = crashed.effectiveLines();
+  const auto left = crashed.answer.lines | std::views::drop(done.size());
+  if (done.empty() || left.empty() || !isStore(done.back()) || !isStore(left.front())) return;
   const std::string sentence = finding_->sentence;
   finding_.reset();
   reportViolation(
