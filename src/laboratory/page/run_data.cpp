@@ -1,5 +1,7 @@
 #include "page/run_data.h"
 
+#include "text/text.h"
+
 namespace raft::page {
 namespace {
 
@@ -17,18 +19,8 @@ const char* markName(RunData::Mark mark) {
   return "violation";
 }
 
-Json itemJson(std::string text) { return Json(std::move(text)); }
-
 Json itemJson(std::pair<Duration, Duration> range) {
   return {range.first.count(), range.second.count()};
-}
-
-Json itemJson(RunData::Sentence sentence) {
-  Json out = {{"steps", sentence.steps}, {"text", std::move(sentence.text)}};
-  if (!sentence.explanations.empty()) out["explanations"] = sentence.explanations;
-  if (!sentence.printed.empty()) out["printed"] = sentence.printed;
-  if (sentence.alarm) out["alarm"] = true;
-  return out;
 }
 
 Json itemJson(std::pair<std::size_t, RunData::Mark> mark) {
@@ -36,6 +28,24 @@ Json itemJson(std::pair<std::size_t, RunData::Mark> mark) {
 }
 
 Json itemJson(RunData::Note note) { return {note.place, note.rank}; }
+
+// Adds a member to an object that is open. These lists are long, so they get no tree of values.
+template <class Item>
+void appendList(std::string& json, std::string_view name, const std::vector<Item>& items);
+
+void appendItem(std::string& json, const std::string& words) {
+  text::appendJsonString(json, words);
+}
+
+void appendItem(std::string& json, std::uint64_t number) { json += std::to_string(number); }
+
+void appendItem(std::string& json, const RunData::Sentence& sentence) {
+  appendItem(json.append(R"({"text":)"), sentence.text);
+  appendList(json, "steps", sentence.steps);
+  if (!sentence.explanations.empty()) appendList(json, "explanations", sentence.explanations);
+  if (!sentence.printed.empty()) appendList(json, "printed", sentence.printed);
+  json.append(sentence.alarm ? R"(,"alarm":true})" : "}");
+}
 
 void appendItem(std::string& json, const RunData::Change& change) {
   json.append("[").append(std::to_string(change.place)).append(",");
@@ -50,7 +60,6 @@ void appendItem(std::string& json, const RunData::Flight& flight) {
   json.append("]");
 }
 
-// Adds a member to an object that is open. These lists are long, so they get no tree of values.
 template <class Item>
 void appendList(std::string& json, std::string_view name, const std::vector<Item>& items) {
   json.append(",\"").append(name).append("\":[");
@@ -94,8 +103,6 @@ std::string runJson(RunData run) {
               {"electionTimeouts", listJson(std::move(run.electionTimeouts))},
               {"scenario", run.scenario},
               {"properties", std::move(run.properties)},
-              {"deeds", listJson(std::move(run.deeds))},
-              {"sentences", listJson(std::move(run.sentences))},
               {"marks", listJson(std::move(run.marks))},
               {"notes", listJson(std::move(run.notes))},
               {"delays", std::move(run.delays)},
@@ -110,7 +117,9 @@ std::string runJson(RunData run) {
   if (run.foreign) out["foreign"] = foreignJson(*run.foreign);
   std::string json = compactJson(out);
   json.pop_back();  // the closing brace
-  json.reserve(2 * (json.size() + run.facts.size()));
+  json.reserve(json.size() + (2 * run.facts.size()));
+  appendList(json, "deeds", run.deeds);
+  appendList(json, "sentences", run.sentences);
   appendList(json, "changes", run.changes);
   appendList(json, "flights", run.flights);
   json.append(",\"facts\":[").append(run.facts).append("]}");

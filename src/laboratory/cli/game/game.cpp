@@ -120,7 +120,7 @@ Game::Game(const Options& options) : options_(options) {
 
 Game::~Game() = default;
 
-// Only the new steps are read, so a late move takes no longer than an early one.
+// Only the new steps are read, since parsing all would take most of the time of a long game.
 std::string Game::make(std::span<const Clause> actions) {
   if (run().done()) return "the run has ended: expected undo";
   scenario::Scenario& played = playback_->played;
