@@ -63,7 +63,8 @@ def bytes_of_clients(store: Contender, greeting: tuple[bytes, int], count: int) 
     with contextlib.ExitStack() as stack:
         for _ in range(count):
             stack.enter_context(Client(member.port)).exchange(*greeting)
-        return member.resident_bytes("RssAnon") - before
+        after = member.resident_bytes("RssAnon")
+    return after - before
 
 
 def footprints(bench: Bench, scale: Scale, table: Table) -> None:

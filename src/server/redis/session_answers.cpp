@@ -40,7 +40,8 @@ void RespSession::complete(std::string_view answer, std::string& out, Duration t
     subscriber.outbox.release(out);
   }
   const bool hasLeft = !batch_.pops.empty() && server_.waiters->hasLeft(client.id);
-  const auto share = std::chrono::nanoseconds(time) / std::max<std::int64_t>(answered, 1);
+  const auto share =
+      std::chrono::nanoseconds(time) / static_cast<std::int64_t>(std::max(answered, 1UZ));
   std::size_t done = 0;
   std::size_t delivered = 0;
   for (; done < answered; ++done) {

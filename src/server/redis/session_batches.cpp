@@ -160,9 +160,11 @@ bool RespSession::addWholeTransaction(const CommandSpec& multi, std::size_t at,
 // Queues the commands from this offset on, and moves it behind their EXEC, which it returns.
 // Returns null at a command that needs more than to be queued.
 const CommandSpec* RespSession::queueAhead(std::size_t& at) {
+  if (!transaction) return nullptr;
+  Transaction& multi = *transaction;
   std::string unused;
   Reply reply(unused, client.protocol);
-  while (transaction && !transaction->hasFailed && transaction->bytes < batchBudgetBytes) {
+  while (!multi.hasFailed && multi.bytes < batchBudgetBytes) {
     if (parseAt(at) != Parser::Outcome::Complete || parser_.words().empty()) break;
     at += parser_.length();
     const CommandSpec* command = resolveAt(server_, parser_.words()).value_or(nullptr);
@@ -172,7 +174,7 @@ const CommandSpec* RespSession::queueAhead(std::size_t& at) {
       break;
     if (isWaiting() && awaitsScript(*command)) break;
     unused.clear();
-    queue(*command, *transaction, reply);
+    queue(*command, multi, reply);
   }
   return nullptr;
 }

@@ -38,7 +38,8 @@ void countTransaction(Statistics& statistics, const CommandSpec& exec, const Tra
   const std::string_view outcome = takeReply(answer);
   countReply(statistics, exec, outcome, time);
   if (!isStatusReply(outcome)) return;
-  const auto share = time / std::max<std::int64_t>(multi.storeReplies, 1);
+  const auto share =
+      time / std::max<std::int64_t>(static_cast<std::int64_t>(multi.storeReplies), 1);
   for (const CommandSpec* row : multi.rows) {
     std::holds_alternative<CommandSpec::SessionHandler>(row->handler)
         ? statistics.commands.addCall(*row, false, {})

@@ -94,10 +94,10 @@ void PageServers::addChanges(std::size_t place, std::vector<RunData::Change>& ch
     if (std::exchange(server.hasCrashed, false)) {
       Json gone = {{"machine", nullptr}};
       if (std::exchange(server.shownColumns, 0) > 0) gone["log"] = nullptr;
-      changes.push_back({place, id, std::move(gone)});
+      changes.push_back({place, id, gone});
     }
     Json patch = patchOf(server);
-    if (!patch.empty()) changes.push_back({place, id, std::move(patch)});
+    if (!patch.empty()) changes.push_back({place, id, patch});
   }
   if (!std::exchange(networkChanged_, false)) return;
   Json down = linksDown();

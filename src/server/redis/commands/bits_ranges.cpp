@@ -59,7 +59,7 @@ Parsed<IndexRange> parseSearchedRange(Args words, std::uint64_t bytes) {
 // for each word. Here each byte of a word sums up its own ones, which the compiler vectorises.
 std::int64_t countOnes(std::string_view bytes) {
   constexpr std::uint64_t eachByte = 0x0101'0101'0101'0101;
-  constexpr std::size_t blockBytes = 8 * 30;  // no byte of the sums overflows
+  constexpr std::size_t blockBytes = 8UZ * 30;  // no byte of the sums overflows
   std::uint64_t ones = 0;
   for (; bytes.size() >= blockBytes; bytes.remove_prefix(blockBytes)) {
     std::uint64_t sums = 0;

@@ -64,7 +64,7 @@ TEST_F(Costs, AHyperLogLogIsAsIfAllRegistersWereUnpacked) {
     if (i % 7 != 0) continue;
     ASSERT_EQ(item("h").value(), all.encode());
     const std::string count = std::format(":{}\r\n", all.count());
-    ASSERT_EQ(say("PFCOUNT h\nPFCOUNT h\nPFCOUNT h none"), count + count + count);
+    ASSERT_EQ(say("PFCOUNT h\nPFCOUNT h\nPFCOUNT h none"), std::format("{0}{0}{0}", count));
   }
   EXPECT_TRUE(HyperLogLog::isDense(item("h").value()));
   say("SETRANGE h 0 X");

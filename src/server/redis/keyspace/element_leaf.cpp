@@ -112,7 +112,7 @@ char* ElementLeaf::splice(ElementNodePointer& leaf, std::uint64_t offset, std::u
   const std::uint64_t used = old.used_ - removed + added;
   const std::uint64_t tail = old.used_ - offset - removed;
   ElementNodePointer replaced;
-  if (leaf.isShared() || used > old.capacity_ || used < old.capacity_ / 8 * 5) {
+  if (leaf.isShared() || used > old.capacity_ || used < old.capacity_ / 8UZ * 5) {
     // An eighth more, so that a leaf that grows is not copied each time.
     replaced = std::exchange(leaf, allocate(std::max(used, std::min(used + used / 8, maxBytes))));
     leaf->totals = old.totals;
