@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "redis/commands/cluster.h"
 #include "redis/commands/groups.h"
 #include "redis/commands/sort.h"
 #include "redis/lua/eval.h"

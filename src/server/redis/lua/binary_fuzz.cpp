@@ -27,8 +27,8 @@ std::pair<std::string, std::uint64_t> play(std::string_view format, std::string_
   Dataset data;
   RequestState request = {.version = latestVersion, .limits = {.scriptBytes = 1 << 20}};
   const std::array arguments = {format, bytes};
-  const bool hasCompiled =
-      lua::run({.source = fuzzedScript, .arguments = arguments}, {{}, reply, data, request});
+  const bool hasCompiled = lua::run({.source = fuzzedScript, .arguments = arguments},
+                                    WriteCall{{}, reply, data, request});
   RAFT_ASSERT(hasCompiled, "The script compiles.");
   RAFT_ASSERT(lua::isFresh(request.version), "A script leaves no trace.");
   return {result, request.scriptInstructions};
