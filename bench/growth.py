@@ -1,7 +1,6 @@
 """The part `growth` of bench/run: each subcommand and library call, at the usual size and at ten
 times that. The baseline of a large job is ten small ones."""
 import contextlib
-import dataclasses
 import json
 import os
 import pathlib
@@ -45,24 +44,20 @@ STORE = ["admin --server {member} status", "admin --server {member} backup a.bac
          "restore --data restored a.backup", "inspect {data}", "rewind --data {data} c.backup"]
 
 Event = dict[str, object]
-
-
-@dataclasses.dataclass(frozen=True)
-class Cost:
-    seconds: float
-    memory: int = 0
+Cost = float  # seconds
 
 
 def cost_of(program: pathlib.Path, job: str, folder: pathlib.Path) -> Cost:
-    """The processor time and the peak of memory. Only `check` may find that not all is well."""
+    """The processor time. Only `check` may find that not all is well."""
     with (folder / "errors").open("w+") as errors:
         child = subprocess.Popen(f"exec {shlex.quote(str(program))} {job}", shell=True, cwd=folder,
+                                 env=os.environ | {"RAFTLAB_SCENARIOS": str(ROOT / "scenarios")},
                                  stdout=subprocess.DEVNULL, stderr=errors)
         _, status, usage = os.wait4(child.pid, 0)
         child.returncode = os.waitstatus_to_exitcode(status)
     if child.returncode != int("lost-append" in job):
         sys.exit(f"bench/run: {program.name} {job} has failed:\n{(folder / 'errors').read_text()}")
-    return Cost(usage.ru_utime + usage.ru_stime, 1024 * usage.ru_maxrss)
+    return usage.ru_utime + usage.ru_stime
 
 
 def history(operations: int, appends: bool) -> Iterator[Event]:
@@ -101,13 +96,11 @@ def write_inputs(folder: pathlib.Path, amount: int) -> None:
 
 def add_row(table: Table, job: str, size: str, usual: Cost, large: Cost | None = None) -> None:
     def shown(cost: Cost | None) -> str:
-        if not cost:
-            return ""
-        return f"{cost.seconds * 1e3:,.2f} ms" + (f", {cost.memory >> 20} MiB" * (cost.memory > 0))
+        return f"{cost * 1e3:,.2f} ms" if cost else ""
 
     table.add({"Job": f"`{job.replace(f'{ROOT}/', '')}`", "Usual size": size, "Usual": shown(usual),
                "Ten times": shown(large),
-               "Growth": f"{large.seconds / usual.seconds:.1f}" if large else ""})
+               "Growth": f"{large / usual:.1f}" if large else ""})
 
 
 def add_jobs(table: Table, groups: dict[tuple[str, int], list[str]], folder: pathlib.Path,
@@ -133,21 +126,21 @@ def store_costs(bench: Bench, server: pathlib.Path, keys: int) -> dict[str, Cost
                 member.kill()
             costs[job] = cost_of(server, job.format(**words), store.folder)
         store.restart(member)
-        return costs | {"serve": Cost(member.processor_seconds(), member.resident_bytes("VmHWM"))}
+        return costs | {"serve": member.processor_seconds()}
 
 
 def replica_costs(program: pathlib.Path, mebibytes: int) -> dict[str, Cost]:
     """These are times by the clock, at the leader of three."""
     with runtime.running(program, 1 << 30) as cluster:
         cluster.leader.ask(f"grow {mebibytes}")
-        costs = {call: Cost(max(cluster.leader.ask(order), 1) / 1e6) for call, order in (
+        costs = {call: max(cluster.leader.ask(order), 1) / 1e6 for call, order in (
             ("propose()", "time-write"), ("read()", "time-read"), ("readLocal()", "time-local"))}
         cluster.start([])
         for call, order in (("view()", "scan-view 1"), ("snapshot()", "snapshot"),
                             ("add()", f"add {cluster.addresses[3]}")):
             start = time.monotonic()
             count = cluster.leader.ask(order) or 1
-            costs[call] = Cost((time.monotonic() - start) / count)
+            costs[call] = (time.monotonic() - start) / count
         return costs
 
 
@@ -156,7 +149,7 @@ def measure(folder: pathlib.Path, report: Report) -> None:
     folder = folder.resolve()
     raftlab, server = folder.parent / "raftlab", folder.parent / "raftlab-server"
     with report.table("Growth of the tools") as table, contextlib.ExitStack() as stack:
-        table.note = ("Processor time and peak memory of one run; for `Replica`, the time by the"
+        table.note = ("Processor time of one run; for `Replica`, the time by the"
                       " clock. Growth is 10 if the time follows the size.")
         work = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(dir=folder)))
         for job in UNSIZED:
