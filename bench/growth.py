@@ -57,7 +57,7 @@ def cost_of(program: pathlib.Path, job: str, folder: pathlib.Path) -> Cost:
         child.returncode = os.waitstatus_to_exitcode(status)
     if child.returncode != int("lost-append" in job):
         sys.exit(f"bench/run: {program.name} {job} has failed:\n{(folder / 'errors').read_text()}")
-    return usage.ru_utime + usage.ru_stime
+    return float(usage.ru_utime + usage.ru_stime)
 
 
 def history(operations: int, appends: bool) -> Iterator[Event]:
